@@ -23,6 +23,7 @@ export function createLongPoll(): LongPoll {
     if (isRefused || !(waitMs > 0) || (waitCount >= WAITS_MAX_OF_FEW_CONNECTIONS && !hasManyConnections())) return ask(undefined);
     waitCount++;
     const answer = await ask(waitMs).finally(() => waitCount--);
+    // Released nodes use the code `busy` for any overload, so only the message identifies this refusal.
     isRefused = !answer.ok && answer.failure.type === "refused" && answer.failure.message.startsWith("too many requests wait");
     return isRefused ? ask(undefined) : answer;
   };

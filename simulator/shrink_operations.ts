@@ -7,7 +7,6 @@ import { withChosen } from "../chaos/modules/choice.ts";
 import {
   type Counterexample,
   describeCounterexample,
-  describeListed,
   fundedIn,
   type ListedOperation,
   operationsOf,
@@ -54,7 +53,7 @@ export function shrinkOperations(violation: Violation, { modules, isTimeOver }: 
     return finding?.invariant === invariant ? finding : undefined;
   }, isTimeOver);
   if (!search.findPrefix(given)) return undefined;
-  search.keepNamed(api);
+  search.keepSuspects();
   search.removeParts();
   // In a fresh process each run takes a second, and amounts seldom matter.
   while (invariant !== "determinism" && search.simplify(api)) search.removeParts();
@@ -78,6 +77,7 @@ function runFresh(application: DeclaredModule, counterexample: Counterexample): 
 interface Failing {
   readonly counterexample: Counterexample;
   readonly detail: string;
+  readonly origin: ModuleFinding["origin"];
 }
 
 class Search {
@@ -107,13 +107,15 @@ class Search {
     return false;
   }
 
-  /** Tries the operations that the violation names, and then those like them, which saves most runs. */
-  keepNamed(api: ModuleApi): void {
-    const { counterexample, detail } = this.smallest;
-    const named = operationsOf(counterexample).filter((each) => detail.includes(describeListed(each, api)));
+  /** Tries the operations at the violation's origin, and then those like them, which saves most runs. */
+  keepSuspects(): void {
+    const { counterexample, origin = { height: 0 } } = this.smallest;
+    const suspects = (counterexample.blocks[origin.height - 1]?.operations ?? []).filter(
+      ({ sender, operation }) => origin.operation === undefined || (sender === origin.sender && operation === origin.operation),
+    );
     const tests = [
-      (each: ListedOperation) => named.includes(each),
-      (each: ListedOperation) => named.some(({ sender, operation }) => sender === each.sender && operation === each.operation),
+      (each: ListedOperation) => suspects.includes(each),
+      (each: ListedOperation) => suspects.some(({ sender, operation }) => sender === each.sender && operation === each.operation),
     ];
     for (const isKept of tests) if (this.#attempt(mapOperations(counterexample, (each) => (isKept(each) ? [each] : [])))) return;
   }
@@ -138,7 +140,7 @@ class Search {
     const counterexample = { ...given, accounts: given.accounts.filter((account) => text.includes(account)) };
     if (!this.#tried.has(text) && !this.#isTimeOver()) this.#tried.set(text, this.#run(counterexample));
     const finding = this.#tried.get(text);
-    if (finding !== undefined) this.#smallest = { counterexample, detail: finding.detail };
+    if (finding !== undefined) this.#smallest = { counterexample, detail: finding.detail, origin: finding.origin };
     return finding !== undefined;
   }
 }

@@ -1,6 +1,7 @@
 /** No crash: no input, fault or restart makes an honest validator's machine throw, and none refuses to start unless its disk was
  *  damaged on purpose. */
 
+import type { MissingModulesError } from "../../types/modules/missing_modules.ts";
 import { faultOf } from "../faults/index.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
 import { reporterOf } from "./violations.ts";
@@ -22,7 +23,8 @@ export function createNoCrashChecker({ honest }: Pick<CheckedCluster, "honest">,
         }
         case "halted":
           if (!honest.has(event.validator)) return undefined;
-          if (lacking.includes(event.validator) && event.error.startsWith("MissingModulesError")) return undefined;
+          if (lacking.includes(event.validator) && event.errorName === ("MissingModulesError" satisfies MissingModulesError["name"]))
+            return undefined;
           return reportViolation(event.atUs, [event.validator], `Validator ${event.validator} halted: ${event.error}`);
         case "refusedStart":
           if (!honest.has(event.validator) || damaged.has(event.validator)) return undefined;

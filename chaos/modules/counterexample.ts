@@ -54,7 +54,7 @@ export function describeInput(input: Values): string {
   return fields.length <= INPUT_LENGTH_MAX ? fields : `${fields.slice(0, INPUT_LENGTH_MAX)}…`;
 }
 
-export const describeListed = ({ sender, operation, input }: ListedOperation, api: ModuleApi): string =>
+const describeListed = ({ sender, operation, input }: ListedOperation, api: ModuleApi): string =>
   describeOperation({ sender, name: `${api.name}.${operation}`, input: api.operations[operation]?.schema.read(input) as Values });
 
 /** One numbered line for each operation, and one for the blocks after the last. */

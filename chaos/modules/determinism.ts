@@ -27,6 +27,8 @@ const QUOTE_LENGTH_MAX = 300;
 export class DeterminismCheck {
   /** The first finding, as a message. */
   finding: string | undefined;
+  /** The call that caused `finding`, if one was running. */
+  origin: FindingOrigin | undefined;
   replays = 0;
   /** The calls of `activate`, and those during `withLateReplays`. */
   readonly calls: Replay[] = [];
@@ -64,6 +66,7 @@ export class DeterminismCheck {
   noteHostRead(handler: string, { kind, call, site }: HostRead): void {
     const [what, why, instead] = kind === "clock" ? CLOCK : RANDOM;
     const called = this.#running === undefined ? "" : describeCall(this.#running);
+    if (this.finding === undefined && this.#running !== undefined) this.origin = originOf(this.#running);
     this.finding ??= `${handler} ${what}: it calls ${call} ${site}. ${why} ${instead}${called}`;
   }
 
@@ -80,6 +83,7 @@ export class DeterminismCheck {
     this.replays++;
     const divergence = this.finding === undefined ? replayCall(bindHandler(on, replay), replay.call) : undefined;
     if (divergence === undefined) return;
+    if (this.finding === undefined) this.origin = originOf(replay);
     this.finding ??=
       `${replay.module}.${replay.name} depends on something outside its tables, such as a variable at the top of its file. ` +
       `${describeDivergence(divergence)} A variable is not rolled back, is lost at a restart and is in no snapshot, so validators would ` +
@@ -94,6 +98,18 @@ export function bindHandler(handlers: ApplicationHandlers, { name, input }: Omit
 
 export const describeDivergence = ({ recorded, replayed }: Divergence): string =>
   `It ran twice with the same input, block and table contents. First it ${quote(recorded)}, and then it ${quote(replayed)}.`;
+
+/** A hook has neither `sender` nor `operation`. */
+export interface FindingOrigin {
+  readonly height: number;
+  readonly sender?: string;
+  readonly operation?: string;
+}
+
+export function originOf({ name, input, call }: Parameters<typeof describeCall>[0]): FindingOrigin {
+  const { height, sender = "" } = call.context as HookContext & { readonly sender?: string };
+  return input === undefined ? { height } : { height, sender, operation: name };
+}
 
 /** DB1: the height, sender and input, on a new line. */
 export function describeCall({ module, name, input, call }: Called & { readonly call: { readonly context: HookContext } }): string {

@@ -21,7 +21,7 @@ import type { ModelBlock, ModelContext } from "../workload/module_model.ts";
 import type { FollowedBlock } from "./application/monitor.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { applicationsAmong, type DeclaredHooks, type DeclaredModule, declaresChecks, versionsOf } from "./declared.ts";
-import { DeterminismCheck } from "./determinism.ts";
+import { DeterminismCheck, type FindingOrigin } from "./determinism.ts";
 import { ModelAudit } from "./model_audit.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
 import { ModelDeposits } from "./model_deposits.ts";
@@ -59,7 +59,12 @@ export interface ModuleFinding {
   readonly invariant: "determinism" | "application";
   readonly detail: string;
   readonly counterexample?: Counterexample;
+  /** For shrinking: the block in which it arose, and the call if one is to blame. */
+  readonly origin?: FindingOrigin;
 }
+
+/** The part of a finding that goes into a report. */
+export const reportedOf = ({ origin: _, ...reported }: ModuleFinding): Omit<ModuleFinding, "origin"> => reported;
 
 const TAG = asciiBytes("sealstone module tree 0000000001");
 const ZERO = new Uint8Array(32);
@@ -115,7 +120,8 @@ export class KernelModel {
     const invariant = impure === undefined ? "application" : "determinism";
     if ((impure ?? broken) === undefined || this.#finding?.invariant === invariant) return this.#finding;
     const counterexample = this.log.counterexample();
-    this.#finding = { invariant, detail: (impure ?? broken) as string, ...(counterexample && { counterexample }) };
+    const origin = this.determinism.origin ?? { height: this.#block.height };
+    this.#finding = { invariant, detail: (impure ?? broken) as string, origin, ...(counterexample && { counterexample }) };
     return this.#finding;
   }
 

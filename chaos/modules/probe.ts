@@ -13,7 +13,8 @@ import type { LedgerModel } from "../workload/ledger_model.ts";
 import { searchApplication } from "./application/search.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { choicesOf, type DeclaredHooks, type DeclaredModule, declaresChecks, findChosen } from "./declared.ts";
-import type { ModuleFinding } from "./model_kernel.ts";
+import { originOf } from "./determinism.ts";
+import { type ModuleFinding, reportedOf } from "./model_kernel.ts";
 import { type ProbeTerms, runDrawnChain, runListedChain } from "./probe_chain.ts";
 import type { Tally, TallySummary } from "./tally.ts";
 
@@ -61,7 +62,7 @@ export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[], 
     if (examination.tally !== undefined) tally?.add(examination.tally);
   }
   const finding = examinations.at(-1)?.finding;
-  const violation: Violation | undefined = finding && { ...finding, kind: "safety", atUs: 0, validators: [] };
+  const violation: Violation | undefined = finding && { ...reportedOf(finding), kind: "safety", atUs: 0, validators: [] };
   return { violation, checks: examinations.length === 0 ? [] : checksOf(examinations, violation) };
 }
 
@@ -137,7 +138,11 @@ function withFreshReplay(application: DeclaredModule, { chains, ...examination }
   const counterexample = chains
     .find(({ kernel }) => kernel.determinism.calls.some((call) => call === replay.call))
     ?.kernel.log.counterexample();
-  return { ...examination, finding: { invariant: "determinism", detail: replay.detail, ...(counterexample && { counterexample }) } };
+  const origin = originOf(replay.call);
+  return {
+    ...examination,
+    finding: { invariant: "determinism", detail: replay.detail, origin, ...(counterexample && { counterexample }) },
+  };
 }
 
 function checksOf(examinations: readonly Examination[], violation: Violation | undefined): readonly Check[] {

@@ -54,7 +54,8 @@ export type TraceEvent =
     }
   | { readonly type: "refusedStart"; readonly atUs: number; readonly validator: number; readonly reason: string }
   /** The replica threw, which is always a bug. */
-  | { readonly type: "halted"; readonly atUs: number; readonly validator: number; readonly error: string }
+  /** `error` is for people. `errorName` is the class of what was thrown, if that was an Error. */
+  | { readonly type: "halted"; readonly atUs: number; readonly validator: number; readonly error: string; readonly errorName?: string }
   /** One message left `from`; its copies arrive after these delays (none: lost). `view` is 0 where the message has none. */
   | {
       readonly type: "sent";

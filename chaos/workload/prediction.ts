@@ -4,7 +4,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
-import type { ModuleFinding } from "../modules/model_kernel.ts";
+import { type ModuleFinding, reportedOf } from "../modules/model_kernel.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
 
@@ -68,5 +68,8 @@ export interface Predictor {
 }
 
 /** What is wrong with an application's own code, after the block of this prediction. */
-export const findingOf = ({ model }: Predictor, { applicationError: detail }: Prediction): ModuleFinding | undefined =>
-  detail === undefined ? model?.kernel.finding : { invariant: "application", detail };
+export function findingOf({ model }: Predictor, { applicationError: detail }: Prediction): ModuleFinding | undefined {
+  if (detail !== undefined) return { invariant: "application", detail };
+  const finding = model?.kernel.finding;
+  return finding && reportedOf(finding);
+}

@@ -134,15 +134,15 @@ export class Frame {
     this.report(callable, message);
   }
 
-  report({ module, name }: Pick<Callable, "module" | "name">, message: string, abort?: ModuleFailure["abort"]): void {
+  report({ module, name }: Pick<Callable, "module" | "name">, message: string, facts?: Pick<ModuleFailure, "abort" | "droppedPlan">): void {
     if (this.#failures.length >= BLOCK_FAILURES_MAX) return;
     const failure = { module, handler: name, transaction: this.transaction, message: message.slice(0, FAILURE_LENGTH_MAX) };
-    this.#failures.push(abort === undefined ? failure : { ...failure, abort });
+    this.#failures.push({ ...failure, ...facts });
   }
 
   reportAbort(owner: Pick<Callable, "module" | "name">, part: NonNullable<ModuleFailure["abort"]>["part"], code: number): void {
     const result = describeCode(code);
-    this.report(owner, `${part === "step" ? "a" : "the"} ${part} was aborted with ${result}`, { part, result });
+    this.report(owner, `${part === "step" ? "a" : "the"} ${part} was aborted with ${result}`, { abort: { part, result } });
   }
 
   /** What was reported since the last time. */

@@ -61,7 +61,9 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
     undo.rollBack();
     forgetEarly();
     dispatch.start(state.modules, namesOf(early));
-    runtime.frame.report(DROP_REPORTER, dropMessageOf(plan.name, error ?? MODULE_FAILED));
+    runtime.frame.report(DROP_REPORTER, dropMessageOf(plan.name, error ?? MODULE_FAILED), {
+      droppedPlan: error === undefined ? {} : { error },
+    });
     return false;
   }
   undo.close();

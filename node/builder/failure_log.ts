@@ -3,7 +3,9 @@
 import type { NotedFailure } from "../../engine/builder/file_builder.ts";
 import type { Logger } from "../operator/logger.ts";
 
-export const FAILURE_MESSAGE = "the builder's file failed, and made no bid";
+/** The field `code` of these log lines, by which the testnet finds them. */
+export const FAILURE_CODE = "builderFileFailed";
+const FAILURE_MESSAGE = "the builder's file failed, and made no bid";
 
 const INTERVAL_MS = 1_000;
 
@@ -12,7 +14,7 @@ export function createFailureLog(log: Pick<Logger, "warn">, elapsedMs: () => num
   return ({ kind, message, height, count }) => {
     if (elapsedMs() - (loggedMs.get(kind) ?? Number.NEGATIVE_INFINITY) < INTERVAL_MS) return;
     loggedMs.set(kind, elapsedMs());
-    log.warn({ height, kind, why: message, count }, FAILURE_MESSAGE);
+    log.warn({ code: FAILURE_CODE, height, kind, why: message, count }, FAILURE_MESSAGE);
   };
 }
 

@@ -391,8 +391,8 @@ class Validator implements SimulatedValidator {
       if (error instanceof FailedRead) return void this.stop({ why: "diskError", unsynced: "kept" });
       this.state = "halted";
       this.#forget();
-      const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-      this.#host.emit({ type: "halted", atUs: this.#host.scheduler.nowUs, validator: this.index, error: text });
+      const cause = error instanceof Error ? { error: `${error.name}: ${error.message}`, errorName: error.name } : { error: String(error) };
+      this.#host.emit({ type: "halted", atUs: this.#host.scheduler.nowUs, validator: this.index, ...cause });
       return undefined;
     }
   }

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { NotedFailure } from "../../engine/builder/file_builder.ts";
-import { createFailurePrinter, FAILURE_MESSAGE } from "../../node/builder/failure_log.ts";
+import { createFailurePrinter, FAILURE_CODE } from "../../node/builder/failure_log.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
 
 /** The failures that were logged, in order. `directory` is the builder's own. */
@@ -12,7 +12,7 @@ export function readBuilderFailures(directory: string): readonly NotedFailure[] 
   // The last line may be unfinished.
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n").slice(0, -1) : [];
   return lines
-    .filter((line) => line.startsWith("{") && line.endsWith(`"msg":"${FAILURE_MESSAGE}"}`))
+    .filter((line) => line.startsWith("{") && line.endsWith("}") && line.includes(`"code":"${FAILURE_CODE}"`))
     .map((line) => {
       const { kind, why, height, count } = JSON.parse(line) as Omit<NotedFailure, "message"> & { readonly why: string };
       return { kind, message: why, height, count };

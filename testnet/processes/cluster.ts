@@ -4,7 +4,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { isQuorumOf } from "../../chaos/checks/quorum.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
 import type { FinalityChoice } from "../../node/command/finality_option.ts";
 import type { RevisionChoice } from "../../node/command/revision_option.ts";
 import { PROJECT_ROOT, type RuntimeName, runtimeOf } from "../../node/command/runtimes.ts";
@@ -231,7 +231,7 @@ export function createCluster(options: ClusterOptions): Cluster {
         if (options.applicationFile !== undefined) writeApplicationFile(options.directory.path, options.applicationFile);
         return files;
       } catch (error) {
-        if (attempt === PORT_ATTEMPTS || !(error instanceof ProcessEnded) || !lostItsPort(error.exit)) throw error;
+        if (attempt === PORT_ATTEMPTS || !(error instanceof ProcessEnded) || !mayHaveLostItsPort(error.exit)) throw error;
         await supervisor.stopAll(0);
         ready.clear();
         const { writeConfigurations } = await import("../network/network_files.ts");
@@ -327,6 +327,5 @@ export const factsOf = (directory: string, { validators, builders }: { readonly 
 
 const nameOf = (index: number, validators: number): string => (index < validators ? `v${index}` : `b${index - validators}`);
 
-function lostItsPort(exit: ProcessExit): boolean {
-  return exit.logTail.some((line) => line.includes("EADDRINUSE"));
-}
+/** A taken port is a failure of the environment. Any other such failure recurs, and is reported after the last attempt. */
+const mayHaveLostItsPort = ({ exitCode }: ProcessExit): boolean => exitCode === EXIT_CODES.environment;

@@ -26,4 +26,6 @@ export interface ModuleFailure {
   readonly message: string;
   /** Set if nothing threw: the part that was aborted, and the name of its result code. */
   readonly abort?: { readonly part: "hook" | "callback" | "step"; readonly result: string };
+  /** Set if the kernel dropped an upgrade plan. Without `error`, the failure before this one is the cause (UP14). */
+  readonly droppedPlan?: { readonly error?: string };
 }

@@ -83,7 +83,7 @@ export function compareLending({ seed, steps }: { readonly seed: number; readonl
     }
     if (switches) endTransition(fixture);
   } catch (error) {
-    if (!(error instanceof Difference || (error instanceof Error && error.message.includes("twin")))) throw error;
+    if (!(error instanceof Difference || error instanceof margin.TwinError)) throw error;
     return { difference: `height ${fixture.ledger.height}: ${error.message}`, compared };
   }
   return { difference: undefined, compared };

@@ -137,6 +137,9 @@ export function order(side: Side, size: number, price: number, fields: Partial<P
   return { type: "place", subaccount: 0, market: BTC, side, mode: "limit", price, size, tillMs: 0, id: ++lastOrderId, ...fields };
 }
 
+/** A twin, which is a second ledger that executes the same blocks, differs from the first. */
+export class TwinError extends Error {}
+
 export class MarginFixture {
   readonly genesis: Genesis;
   readonly ledger: Ledger;
@@ -171,7 +174,7 @@ export class MarginFixture {
   /** Adds a twin that starts from a snapshot, as after a restart or state sync. */
   addTwin(): Ledger {
     const twin = this.create();
-    if (!twin.restore(this.ledger.snapshot())) throw new Error("the twin does not take the snapshot");
+    if (!twin.restore(this.ledger.snapshot())) throw new TwinError("the twin does not take the snapshot");
     this.twins.push(twin);
     return twin;
   }
@@ -202,7 +205,7 @@ export class MarginFixture {
     const [failure] = result.moduleFailures ?? [];
     if (failure !== undefined && this.#options.state === undefined) throw new Error(`${failure.handler} failed: ${failure.message}`);
     for (const twin of this.twins) {
-      if (twin.execute(block).stateRoot !== result.stateRoot) throw new Error(`a twin has another root at height ${block.height}`);
+      if (twin.execute(block).stateRoot !== result.stateRoot) throw new TwinError(`a twin has another root at height ${block.height}`);
     }
     const apis = [margin, oracles, venue, ...(this.#options.later ?? []).map(({ state }) => state.api)];
     const codes = result.receipts.map(({ code, operationCodes }, index) => {

@@ -17,6 +17,10 @@ for (const [claimant, challenger, outcome, isTimeout, refuted, errors] of [
 ]) {
   t.test(`OR29: a claim of the ${claimant} is ${outcome} against the ${challenger}${isTimeout ? " by the clock" : ""}`, async (t) => {
     const history = { claimed: [{ claim: 1, claimant }], resolved: [{ claim: 1, challenger, outcome, isTimeout }] };
-    t.same(outcomesOf({ ...cast, ...history }), { refuted, errors });
+    t.same(outcomesOf({ ...cast, ...history }), {
+      refuted,
+      errors,
+      hasLostByClock: errors.some((error) => error.endsWith("by its clock")),
+    });
   });
 }

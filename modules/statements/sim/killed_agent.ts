@@ -123,6 +123,7 @@ async function killDuringRepair(
   let log = "";
   agent.stderr.on("data", (chunk: Uint8Array) => {
     log = (log + chunk).slice(-2_000);
+    // The kill must follow the signing of a repair, and the command shows that moment only by this line.
     if (log.includes("repairing reference")) setTimeout(() => agent.kill("SIGKILL"), delayMs);
   });
   await once(agent, "close");

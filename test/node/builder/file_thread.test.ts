@@ -94,5 +94,5 @@ t.test("BF5: each kind of failure gets one line of the log a second", async (t) 
     nowMs = atMs;
     note({ kind, message: "because", height: Height.of(3), count: index + 1 });
   }
-  t.match(lines, [{ count: 1, why: "because" }, { count: 2 }, { count: 4 }]);
+  t.match(lines, [{ code: "builderFileFailed", count: 1, why: "because" }, { count: 2 }, { count: 4 }]);
 });

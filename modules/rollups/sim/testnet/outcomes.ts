@@ -2,8 +2,6 @@
 
 import { Unreadable } from "../../../../testnet/modules/checks.ts";
 
-const BY_CLOCK = "by its clock";
-
 export interface DisputeHistory {
   readonly claimed: readonly { readonly claim: number; readonly claimant: string }[];
   readonly resolved: readonly {
@@ -23,6 +21,8 @@ export interface DisputeOutcomes {
   /** How many of the liar's claims were refuted. */
   readonly refuted: number;
   readonly errors: readonly string[];
+  /** An honest party has lost a dispute because its time ran out. */
+  readonly hasLostByClock: boolean;
 }
 
 export interface Exits {
@@ -42,7 +42,7 @@ export function findExitError({ users, escrow, disputes, isLate }: Exits): strin
     ...disputes.errors,
   ];
   if (errors.length === 0) return undefined;
-  if (isLate || errors.some((error) => error.endsWith(BY_CLOCK))) throw new Unreadable(`the machine may be too slow: ${errors.join("; ")}`);
+  if (isLate || disputes.hasLostByClock) throw new Unreadable(`the machine may be too slow: ${errors.join("; ")}`);
   return errors.join("; ");
 }
 
@@ -55,10 +55,14 @@ export function outcomesOf({ claimed, resolved, parties, liar, sequencer }: Disp
     const [role, loser = ""] = outcome === "refuted" ? ["claimant", claimants.get(claim)] : ["challenger", challenger];
     if (outcome === "refunded" || loser === liar || !parties.includes(loser)) return [];
     if (role === "challenger" && loser === sequencer && isTimeout) return [];
-    return `an honest ${role} has lost a dispute of claim ${claim} ${isTimeout ? BY_CLOCK : "in the last step"}`;
+    return {
+      isTimeout,
+      error: `an honest ${role} has lost a dispute of claim ${claim} ${isTimeout ? "by its clock" : "in the last step"}`,
+    };
   });
   return {
     refuted: lies.length - standing.length,
-    errors: [...standing.map((claim) => `the false claim ${claim} was not refuted`), ...losses],
+    errors: [...standing.map((claim) => `the false claim ${claim} was not refuted`), ...losses.map(({ error }) => error)],
+    hasLostByClock: losses.some(({ isTimeout }) => isTimeout),
   };
 }

@@ -30,6 +30,7 @@ const moveCrash: ProcessScenario = {
         const hasDied = await isSoon(async () => (await stage.status()).validators[validator]?.state === "ended");
         if (!hasDied) return miss(`a shard worker of validator ${validator} dies in a move`);
         const [reason = ""] = await stage.exits();
+        // A dead worker ends its node with the exit code of any crash, so only the message tells it from a bug.
         if (!/shard worker \d+ has died/.test(reason)) throw new CommandFailure("crash", reason);
         stage.count("a shard worker dies in a move", { count: 1, unit: "dead workers" });
         await stage.act(`validator ${KILLED} is killed behind the move`, [KILLED], { type: "process", act: "kill", validator: KILLED });

@@ -76,15 +76,21 @@ export const activateBoth = (stage: Stage): Promise<void> =>
     };
   });
 
+async function isReady(rpc: string | null): Promise<boolean> {
+  const response = await fetch(`${rpc}/ready`);
+  await response.body?.cancel();
+  return response.ok;
+}
+
 export const killSigner = (stage: Stage): Promise<void> =>
   whileNeeded(stage, () => ({
     async fault() {
       await stage.act("the signer will die after its next write", [0]);
       await writeFile(dyingFileOf(join(stage.files.directory, "s0")), "");
-      await until("the signer dies, and both nodes say so in /ready", async () => {
+      await until("the signer dies, and both nodes report it as unreachable and are not ready", async () => {
         const nodes = await nodesOf(stage);
-        const reasons = await Promise.all(nodes.map(async ({ rpc }) => (await fetch(`${rpc}/ready`)).text()));
-        return (await stage.exits()).length > 0 && reasons.every((reason) => reason.includes("has not reached its signer"));
+        const areReady = await Promise.all(nodes.map(({ rpc }) => isReady(rpc)));
+        return (await stage.exits()).length > 0 && nodes.every(({ role }) => role === "unreachable") && !areReady.includes(true);
       });
       stage.count("the signer dies after its write", { count: (await stage.exits()).length, unit: "ended processes" });
       await command(stage, "kill active0");
