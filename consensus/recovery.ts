@@ -30,7 +30,7 @@ import { createRecords } from "./records.ts";
 import { castAgain } from "./resend.ts";
 import { createVoteCollector } from "./vote_collector.ts";
 
-/** The state before the first input. */
+/** The state before the first input. A stored certificate with an unrecorded signature of ours shows a rollback, and stops signing. */
 export function createMachine(options: ConsensusOptions): Machine {
   const { recovered, domain, validators, self, start = GENESIS_START } = options;
   const { finalHead, finalCertificate } = recovered;
@@ -48,7 +48,6 @@ export function createMachine(options: ConsensusOptions): Machine {
   const lastSigned = new Map<ValidatorIndex, Certificate>();
   for (const certificate of held) noteSigners(lastSigned, certificate);
   const own = { self, records, finalView: finalHead.view, options };
-  // A stored certificate with a signature of ours that no record has shows a rolled-back store, so signing stops (R17).
   const foreign = options.harness?.isKeyShared ? undefined : findUnrecordedSignature(held, own);
   return {
     options,

@@ -2,7 +2,9 @@
  *  (*authors*) sent, whose transactions are *rows* of typed arrays (M4).
  *
  *  There are two passes, so that no author can crowd out the others. The first gives an equal share of the block to each peer, and one to
- *  the open pool with our own rows. The second fills the block with what the first passed over (SP5). */
+ *  the open pool with our own rows. The second fills the block with what the first passed over (SP5).
+ *
+ *  A validator whose leader is late also uses this order, to find the oldest transaction to relay to it (M9). */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { BatchPool } from "./batch_pool.ts";

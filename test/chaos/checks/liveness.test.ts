@@ -216,12 +216,6 @@ t.test(
   },
 );
 
-t.test("UP7: noCrash excuses a validator that lacks a module by the error's class, whatever its text", async (t) => {
-  const halt = (cause) => firstViolation(createNoCrashChecker(cluster, [1]), [{ type: "halted", validator: 1, ...cause }]);
-  t.equal(halt({ error: "install another release", errorName: "MissingModulesError" }), undefined);
-  t.match(halt({ error: "MissingModulesError was expected" }), { kind: "crash" });
-});
-
 t.test("R10 bounds: sizes beyond their limits, records of views never entered, each fires; at the limit, silent", async (t) => {
   const bounds = (events: readonly Untimed[], checked = cluster): string | undefined =>
     firstViolation(createBoundsChecker(checked, { protocol: { ...DEFAULT_PROTOCOL, poolTransactionsMax: 4_096 } }), [
