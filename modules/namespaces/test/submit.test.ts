@@ -51,6 +51,8 @@ t.test("a validator behind a faulty node", async (t) => {
     const { node, replica, error } = await leaveInDoubt(t, "late");
     await node.release();
     await framesOf("late");
+    // A result is kept for `outcomeOf` only if no call waits when its frame is applied.
+    await replica.barrier();
     t.same(await Promise.all([error.retry(), error.retry()]), ["0:x", "0:x"]);
     t.equal(await error.retry(), "0:x");
     t.same(await replica.outcomeOf(error.ticket), { type: "applied", result: "0:x" });
@@ -132,6 +134,16 @@ t.test("a validator behind a faulty node", async (t) => {
     await t.rejects(left, { reason: "notAppended" });
     t.equal(await stayed, "0:z");
     t.same(await framesOf("unsent"), [["z"]]);
+  });
+
+  await t.test("SM5: an onTicket that throws fails only its own call, and the rest of the frame is appended once", async (t) => {
+    const replica = open(t, { name: "mixed" });
+    const tickets = [];
+    const failing = replica.submit("x", { onTicket: () => Promise.reject(new Error("disk full")) });
+    const other = replica.submit("y", { onTicket: (ticket) => tickets.push(ticket) }).catch(String);
+    await t.rejects(failing, { reason: "notAppended", message: /disk full/ });
+    t.equal(await other, "0:y");
+    t.same([tickets.length, await framesOf("mixed")], [2, [["y"]]]);
   });
 
   await t.test("SM5: another program with the same key takes the nonce, and each entry is appended once", async (t) => {

@@ -54,7 +54,7 @@ export interface ReplicateOptions<Result = unknown> {
 export interface SubmitOptions {
   readonly signal?: AbortSignal | undefined;
   /** Is awaited before the entry leaves this process. Store the ticket, and give it to `outcomeOf` after a crash. It is called again if
-   *  the entry is signed anew, and only the last ticket counts. */
+   *  the entry is signed anew, and only the last ticket counts. A throw fails only this call. */
   readonly onTicket?: ((ticket: string) => unknown) | undefined;
 }
 

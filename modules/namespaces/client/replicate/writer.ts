@@ -30,6 +30,8 @@ interface Attempt {
   readonly sender: AccountId;
   readonly calls: readonly Call[];
   signed?: Signed;
+  /** What the `onTicket` of a call has thrown. The other calls get a new frame. */
+  ticketErrors?: Map<Call, unknown>;
   results?: readonly unknown[];
   /** Set while the frame is sent or searched for. */
   driver?: AbortController | undefined;
@@ -223,7 +225,7 @@ export class Writer {
     }
   }
 
-  /** A throw keeps the transaction from being sent. A caller that has left could not learn its ticket. */
+  /** A throw keeps the transaction from being sent. A caller that has left, or whose `onTicket` throws, would lack its ticket. */
   async #noteSigned(attempt: Attempt, { bytes }: PreparedTransaction, signal: AbortSignal): Promise<void> {
     if (signal.aborted || !attempt.calls.every((call) => isWaitingFor(attempt, call))) throw CALLER_LEFT;
     const envelope = envelopeOf(bytes);
@@ -231,7 +233,14 @@ export class Writer {
     const { id, sender, calls } = attempt;
     const signed = { id, sender, nonce: envelope.nonce, expiryHeight: envelope.expiryHeight, from: this.#reader.position.frames };
     attempt.signed = signed;
-    await Promise.all(calls.map(async ({ onTicket }, at) => onTicket?.(ticketOf(this.#context.name, signed, at))));
+    const stored = await Promise.allSettled(calls.map(async ({ onTicket }, at) => onTicket?.(ticketOf(this.#context.name, signed, at))));
+    for (const [at, result] of stored.entries()) {
+      if (result.status === "fulfilled") continue;
+      attempt.obstacle = result.reason;
+      attempt.ticketErrors ??= new Map();
+      attempt.ticketErrors.set(calls[at] as Call, result.reason);
+    }
+    if (attempt.ticketErrors !== undefined) throw CALLER_LEFT;
   }
 
   /** Whether the frame is appended. If so, the machine has applied it. */
@@ -253,7 +262,8 @@ export class Writer {
         continue;
       }
       call.attempt = undefined;
-      if (failure !== undefined) this.#giveUp(call, failure);
+      if (attempt.ticketErrors?.has(call) === true) this.#giveUp(call, attempt.ticketErrors.get(call));
+      else if (failure !== undefined) this.#giveUp(call, failure);
       else if (call.waiter !== undefined) this.#enqueue(call);
     }
   }
