@@ -60,7 +60,7 @@ const POLL_MS = 100;
 /** A node that reports nothing new must prove that this often, so that it cannot hold the follower back for long. */
 const PROVE_MS = 5_000;
 const RETRY_MS = 250;
-/** For how long a loop that is not live waits for a node that is busy or gone. */
+/** For how long a loop waits for a node that is busy or gone. A live one waits without limit, unless another node has pruned or lied. */
 const PATIENCE_MS = 30_000;
 const CURSOR = /^(\d{1,15})-([1-9]\d{0,14})-([0-9a-f]{64})$/;
 
@@ -165,22 +165,24 @@ function readPage(reader: Reader, request: PageRequest, minHeight: number): Prom
   });
 }
 
-/** A node that may still answer counts first, also one that could not be asked, and then one that is honest about its history (SQ7). */
+/** A node that may still answer counts first, and then one that is honest about its history. */
 function explain({ name, nodeCount }: Source, failures: readonly RpcFailure[]): ClientError | undefined {
   const what = `The entries of "${name}" cannot be read`;
   const passing = failures.find(canRetry);
   if (passing !== undefined) return readError("unanswered", what, adviceOf(passing), passing);
-  const [first] = failures;
-  if (first !== undefined && failures.length < nodeCount) {
-    const message = `${nodeCount - failures.length} of the client's ${nodeCount} nodes could not be asked`;
-    return readError("unanswered", what, `${message}, and another one failed: ${adviceOf(first)}`, { type: "unreachable", message });
+  function errorOf(reason: string, advice: string, cause: RpcFailure): ClientError {
+    if (failures.length >= nodeCount) return readError(reason, what, advice, cause);
+    const all = `${nodeCount - failures.length} of the client's ${nodeCount} nodes could not be asked. ${advice}`;
+    return new UnconfirmedError(`${what} (${reason}). ${all}`, { type: "read", reason, advice: all, cause });
   }
   const pruned = failures.find((each) => each.type === "refused" && each.code === "pruned");
-  if (pruned !== undefined)
-    return readError("pruned", what, `${adviceOf(pruned)} Or begin at a later entry, if you can do without.`, pruned);
+  if (pruned !== undefined) return errorOf("pruned", `${adviceOf(pruned)} Or begin at a later entry, if you can do without.`, pruned);
   const lie = failures.find((each) => each.type === "malformed");
-  return lie && readError("wrongEntries", what, `The node sent invalid data: ${lie.message}. Use another node.`, lie);
+  return lie && errorOf("wrongEntries", `The node sent invalid data: ${lie.message}. Use another node.`, lie);
 }
+
+/** A node has pruned or lied, and another one that may have the entries could not be asked (SQ7). */
+class UnconfirmedError extends ClientError {}
 
 const readError = (reason: string, what: string, advice: string, cause?: RpcFailure): ClientError =>
   new ClientError(`${what} (${reason}). ${advice}`, { type: "read", reason, advice, cause });
@@ -189,13 +191,15 @@ const readError = (reason: string, what: string, advice: string, cause?: RpcFail
 function createRetry({ isLive, signal }: { readonly isLive: boolean; readonly signal: AbortSignal | undefined }): Retry {
   let hasBegun = false;
   return async (step) => {
-    const untilMs = isLive ? Number.POSITIVE_INFINITY : performance.now() + PATIENCE_MS;
+    let untilMs = performance.now() + PATIENCE_MS;
     for (; ; await pause(RETRY_MS, signal)) {
       try {
         const value = await step();
         hasBegun = true;
         return value;
       } catch (error) {
+        // The other node's address may be wrong for good, so a live loop too must report that one has pruned or lied (SQ7).
+        if (isLive && !(error instanceof UnconfirmedError)) untilMs = performance.now() + PATIENCE_MS;
         if (!hasBegun || !isPassing(error) || signal?.aborted === true || performance.now() > untilMs) throw error;
       }
     }
@@ -204,6 +208,7 @@ function createRetry({ isLive, signal }: { readonly isLive: boolean; readonly si
 
 export function isPassing(error: unknown): boolean {
   if (!(error instanceof ClientError)) return false;
+  if (error instanceof UnconfirmedError) return true;
   if (error.reason === "unanswered") return canRetry(error.cause as RpcFailure);
   return ["behind", "stale", "notCertified", "wrongEpoch", "replacedValidators"].includes(error.reason);
 }

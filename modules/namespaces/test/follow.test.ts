@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { accountFromSeed, createClient, namespace } from "../../../client/index.ts";
+import { accountFromSeed, createClient, namespace, replicate } from "../../../client/index.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
@@ -114,6 +114,35 @@ t.test("a validator with namespaces", async (t) => {
     const fetch = async (url, init) => (url.startsWith(other) && url.includes("/entries") ? failureResponse(pruned) : toNode(url, init));
     await t.rejects(readAll("a", {}, connect({ url: other, fetch }).namespace), { reason: "pruned", message: /0 to 1; ask an archive/ });
     t.equal((await readAll("a", {}, connect({ url: [other, honest], fetch }).namespace)).length, 3);
+  });
+
+  await t.test("SQ7, SM9: beside a node that stays down, a live follower reports pruning after 30 s, and a replica waits", async (t) => {
+    const pruned = { status: 404, code: "pruned", message: "it lacks the entries 0 to 1", canRetry: false, advice: "ask an archive" };
+    // Each refused page takes 8 s on this clock, and the archive is back after 12 of them.
+    const now = performance.now.bind(performance);
+    let pages = 0;
+    performance.now = () => now() + 8_000 * pages;
+    function connectToBoth() {
+      const upAt = pages + 12;
+      async function fetch(url, init) {
+        if (url.startsWith(honest) && pages < upAt) throw new Error("down");
+        if (!url.startsWith(other) || !url.includes("/entries")) return toNode(url, init);
+        pages++;
+        return failureResponse(pruned);
+      }
+      return connect({ url: [other, honest], fetch });
+    }
+    await t.rejects(connectToBoth().namespace.follow("a").next(), { reason: "pruned", message: /1 of the client's 2 nodes/ });
+    t.ok(pages > 1, "it has waited");
+    const applied = Promise.withResolvers();
+    function apply(entries) {
+      applied.resolve("applied");
+      return entries;
+    }
+    const machine = { cursor: () => undefined, apply };
+    const replica = replicate({ client: connectToBoth(), name: "a", machine, writers: "anybody" });
+    t.equal(await Promise.race([applied.promise, replica.ended.catch(String)]), "applied");
+    await replica.stop();
   });
 
   await t.test("SQ6, SQ7: a live follower goes on through a restart, until its signal", async (t) => {

@@ -206,7 +206,7 @@ export class Reader {
     const { client, name, create, ending } = this.#context;
     const index = this.position.entries;
     this.obstacle = error;
-    if (error.reason === "pruned") {
+    if (error.reason === "pruned" && !isPassing(error)) {
       const message =
         `No node of this replica's client still has entry ${index} of "${name}". Add an archive to the client's \`url\`, or start from ` +
         "a copy of another replica's database. Never skip entries.";
