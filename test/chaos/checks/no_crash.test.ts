@@ -1,3 +1,5 @@
+/** Which halts the noCrash check excuses. */
+
 import t from "tap";
 import { createNoCrashChecker } from "../../../chaos/checks/no_crash.ts";
 
