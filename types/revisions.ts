@@ -296,6 +296,11 @@ export const CHANGES = {
     modules: ["guards"],
     without: "A thief can lose nearly all spot funds in the spreads of a cycle of markets, such as ETH/USD, ETH/BTC and BTC/USD.",
   },
+  crossingMakersCount: {
+    revision: 4,
+    modules: ["guards"],
+    without: "A thief can move a spot reference past honest quotes by crossing makers, and then lose most funds in one uncounted fill.",
+  },
   exitsWithoutSecondKey: {
     revision: 4,
     modules: ["guards"],

@@ -290,7 +290,11 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
       realised = worse(worthOf(reversed), share);
       return { lots: lots - reversed, value: value - share, loss: max(0n, clamp(loss + realised + fee)) };
     });
-    const trips = max(0n, clamp(before.trips + bothWays(legs) - bothWays(before.legs)));
+    const other = isBuy ? fill.seller : fill.buyer;
+    const isSpotMaker = this.#context.changes.crossingMakersCount && !fill.isContract && fill.taker === (isBuy ? 2 : 1);
+    const seesBook = isSpotMaker && ![0, other.bookReference].includes(other.reference);
+    const crossed = seesBook ? max(0n, clamp(worse(fill.price, other.bookReference) * size * this.#terms.tickValue)) : 0n;
+    const trips = clamp(max(0n, clamp(before.trips + bothWays(legs) - bothWays(before.legs))) + crossed);
     const counted = min(worse(side.limit, side.reference) > 0n ? 2n * MAX : 0n, lossAgainst(side.reference));
     const net = clamp(before.net + (mark === 0 ? counted : lossAgainst(mark)));
     const beyondBook = worse(side.limit, side.bookReference) > 0n ? lossAgainst(side.bookReference) : 0n;

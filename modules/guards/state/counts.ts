@@ -10,6 +10,7 @@ export interface Valuation {
   /** The contract's mark. It is 0 where an order's references count instead: in spot, and before `everyFillCounts`. */
   mark: number;
   readonly countsRebates: boolean;
+  readonly countsCrossing: boolean;
 }
 
 /** X546: the lots that one side has traded in the step of a spot market, and what they were paid with or sold for, after fees. */
@@ -58,7 +59,7 @@ export class Counts {
   }
 
   /** `sign` is 1 for the buyer, and -1 for the seller. */
-  add(sign: number, side: FillSide, fill: PendingFill, { mark, countsRebates }: Valuation): void {
+  add(sign: number, side: FillSide, fill: PendingFill, { mark, countsRebates, countsCrossing }: Valuation): void {
     const { flags } = side;
     if ((flags & ORDER_FLAGS.forced) !== 0) return;
     const { isContract, taker } = fill;
@@ -70,6 +71,7 @@ export class Counts {
       this.addLoss(bounded((fill.price - mark) * sign * fill.size * fill.tickValue) + fee);
       this.lots += sign * fill.size;
     }
+    if (countsCrossing && !isContract) this.trips = bounded(this.trips + crossingLossOf(sign, fill));
     const proven = isContract ? this.gross : this.trips;
     const isTaker = taker === EVENT_TAKERS.both || taker === (sign > 0 ? EVENT_TAKERS.buy : EVENT_TAKERS.sell);
     const isOwn = isTaker && (flags & ORDER_FLAGS.triggered) === 0;
@@ -97,4 +99,12 @@ export class Counts {
     if (net < 0 || sign * (limit - reference) > 0) this.net = bounded(this.net + net);
     this.gross = Math.max(0, Math.min(this.gross + gross, this.net));
   }
+}
+
+/** X547: what a maker pays beyond the best price of the other side before this block. The taker's book reference is that price whenever it
+ *  differs from the taker's reference. */
+function crossingLossOf(sign: number, { taker, buyer, seller, price, size, tickValue }: PendingFill): number {
+  if (taker !== (sign > 0 ? EVENT_TAKERS.sell : EVENT_TAKERS.buy)) return 0;
+  const { reference, bookReference } = sign > 0 ? seller : buyer;
+  return reference === 0 || bookReference === reference ? 0 : Math.max(0, bounded(sign * (price - bookReference) * size * tickValue));
 }

@@ -29,7 +29,7 @@ export class GuardsListener implements FillListener {
   constructor(context: GuardsContext) {
     this.#context = context;
     this.#step = framedStep(context);
-    this.#valuation = { mark: 0, countsRebates: !context.changes.everyFillCounts };
+    this.#valuation = { mark: 0, countsRebates: !context.changes.everyFillCounts, countsCrossing: context.changes.crossingMakersCount };
     this.#buyer = new SideLoss(this.#step, this.#valuation, 1);
     this.#seller = new SideLoss(this.#step, this.#valuation, -1);
   }

@@ -138,6 +138,41 @@ t.test("X546: two markets of one pair are a cycle, and a closed subaccount leave
   t.equal(aliceRows(), 0);
 });
 
+t.test("X547: a reference that friends have moved past the honest quotes hides no purchase", async (t) => {
+  const bought = [];
+  for (const chain of [await openVenue(3, MODULES), venue]) {
+    const cross = (buyer, lots, price) => {
+      const [bid, sale] = [
+        chain.order(SPOT, { lots, price, mode: "postOnly" }),
+        chain.order(SPOT, { lots: -lots, price, mode: "immediateOrCancel" }),
+      ];
+      return filled(
+        chain.execute(
+          [
+            [buyer, bid],
+            ["friend", sale],
+          ],
+          chain.timeMs + 1,
+        ),
+      );
+    };
+    chain.must([
+      "safe",
+      { type: "subaccountOpen", subaccount: 0 },
+      { type: "deposit", subaccount: 0, asset: chain.usd, grains: 1_000 * DOLLAR },
+    ]);
+    let price = SPOT_PRICES[SPOT];
+    for (let minute = 0; minute < 9; minute++) {
+      for (let stride = 0; stride < 3; stride++) chain.advance(20);
+      price = Math.floor(1.09 * price);
+      t.equal(cross("safe", 4, price), 4);
+    }
+    for (let stride = 0; stride < 3; stride++) chain.advance(20);
+    bought.push(cross("owner", 7_000, price));
+  }
+  t.strictSame(bought, [7_000, 0], "7 ETH for 45,600 USD, while a maker offers them for 21,105");
+});
+
 t.test("X546: the module equals its model on random orders in three markets", async (t) => {
   const twin = new Venue(
     venue.genesis,

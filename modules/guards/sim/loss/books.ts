@@ -29,7 +29,7 @@ export class Books {
   #moves: { readonly second: number; readonly share: number }[] = [];
   readonly #lost = { perpetual: 0, spot: 0, withdrawn: 0 };
   /** The highest values so far of the formula's terms. */
-  readonly #most = { worth: 0, value: 0, closing: 0, movement: 0 };
+  readonly #most = { worth: 0, value: 0, closing: 0, movement: 0, turn: 0 };
 
   constructor(venue: Venue) {
     this.#venue = venue;
@@ -71,11 +71,13 @@ export class Books {
     this.#compare("in the perpetual", this.#lost.perpetual, (LIMIT_SHARE * most.worth + excess) * this.#refills(DRAIN_MS));
   }
 
-  noteSpot(): void {
+  /** `turn` is the share of the funds that one turn of a cycle can lose at its prices. X546 counts that only afterwards. */
+  noteSpot(turn = 0): void {
+    this.#most.turn = Math.max(this.#most.turn, turn);
     const worth = this.#readSpotWorth();
     this.#lost.spot += this.#spotWorth - worth;
     this.#spotWorth = worth;
-    const share = SPOT_LIMITS * LIMIT_SHARE + 2 * HALF_SPREAD;
+    const share = SPOT_LIMITS * LIMIT_SHARE + 2 * HALF_SPREAD + this.#most.turn;
     this.#compare("in spot", this.#lost.spot, share * this.#firstSpotWorth * this.#refills(DRAIN_MS));
   }
 

@@ -253,7 +253,7 @@ export class Thief {
         venue.order(market, { lots: sign * SMALL_LOTS, price, mode: "postOnly" }),
       ]);
       this.#trade(market, { lots, price, role }, false);
-      this.books.noteSpot();
+      this.books.noteSpot((CYCLES[via].length * offset) / 100);
       if (venue.holding(base) !== before) legs++;
     }
     if (legs === CYCLES[via].length) this.cases.add(CASES.cycle);
