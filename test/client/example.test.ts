@@ -1,4 +1,4 @@
-/** The low-level examples of docs/build/transfers.md and docs/build/bundles.md, taken from their text
+/** The low-level examples of docs/reference/transactions.md and docs/build/bundles.md, taken from their text
  *  and run against the fake node: what users copy works. */
 
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -43,7 +43,9 @@ const SDK = new URL("../../client/index.ts", import.meta.url).href;
 async function loadExample<Example>(t: Test, { exporting }: { readonly exporting: string }): Promise<Example> {
   const folder = await mkdtemp(path.join(tmpdir(), "client-example-"));
   t.teardown(() => rm(folder, { recursive: true, force: true }));
-  const code = ["docs/build/transfers.md", "docs/build/bundles.md"].flatMap(blocksOf).find(({ text }) => text.includes(exporting))?.text;
+  const code = ["docs/reference/transactions.md", "docs/build/bundles.md"]
+    .flatMap(blocksOf)
+    .find(({ text }) => text.includes(exporting))?.text;
   if (code === undefined) throw new Error("the manual has the example");
   const file = path.join(folder, "example.mjs");
   await writeFile(file, code.replace('"sealstone"', JSON.stringify(SDK)));

@@ -20,7 +20,10 @@ import { PEERS_FOLDER } from "../support/peers.ts";
 
 t.setTimeout(180_000);
 
-const [example, output, , ...vectors] = blocksOf("docs/build/other-languages.md").map(({ text }) => text);
+const [example, output] = blocksOf("docs/build/other-languages.md").map(({ text }) => text);
+const vectors = blocksOf("docs/reference/transactions.md")
+  .filter(({ markers }) => markers["tested-by"] === "test/client/other_languages.test.ts")
+  .map(({ text }) => text);
 const PYTHON_FOLDER = join(PEERS_FOLDER, "python");
 const skip = existsSync(join(PYTHON_FOLDER, "nacl")) ? false : `PyNaCl is not installed in ${PYTHON_FOLDER}`;
 
@@ -45,7 +48,7 @@ t.test("the page's vectors are what the codecs give", async (t) => {
 });
 
 t.test("the page's table for market makers gives the codec's bytes", async (t) => {
-  const page = readFileSync(join(import.meta.dirname, "../../docs/build/other-languages.md"), "utf8");
+  const page = readFileSync(join(import.meta.dirname, "../../docs/reference/transactions.md"), "utf8");
   const operations = {
     cancel: { type: "cancel", market: 9, keptSize: 5, openSize: 7, id: 2 ** 50 },
     "cancel all": { type: "cancelAll", market: 9, sides: "both", number: 2 ** 50 },

@@ -1,4 +1,4 @@
-/** HO39: the tables of who learns what, in docs/build/hidden.md. Two histories that differ only in what a table hides must look the same
+/** HO39: the tables of who learns what, in ../SPEC.md. Two histories that differ only in what a table hides must look the same
  *  to each observer. The validators' threshold must tell them apart, which shows that they do differ. */
 
 import t from "tap";

@@ -88,7 +88,7 @@ export const CHAPTERS: readonly Chapter[] = [
     pages: [
       ...inFolder("reference", "commands configuration genesis rpc sdk result-codes costs metrics runtimes"),
       ...inFolder("reference", "resources deployments signer plans successor-chain"),
-      ...inFolder("reference", "venue venue-changes index-tables"),
+      ...inFolder("reference", "venue venue-changes index-tables transactions"),
       ...inFolder("reference", "release-changes earlier-rules formats"),
     ],
   },
