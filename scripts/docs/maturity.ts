@@ -105,7 +105,7 @@ export function checkMaturity(modules: readonly Declared[], pages: ReadonlyMap<s
   return [...undeclared, ...stale];
 }
 
-/** By path: the rows of the table of parts, and the line below each page's title. */
+/** By path: the table's row for each level, and the line below each page's title. */
 function maturityLinesOf(modules: readonly Declared[]): ReadonlyMap<string, readonly string[]> {
   const pathOf = (page: string): string => posix.join("docs", `${page}.md`);
   const parts: readonly Part[] = [
@@ -115,13 +115,16 @@ function maturityLinesOf(modules: readonly Declared[]): ReadonlyMap<string, read
       return level === undefined ? [] : [{ title, path: pathOf(page), level, module }];
     }),
   ];
-  const rows = MATURITY_LEVELS.flatMap((level) => parts.filter((part) => part.level === level).map(rowOf));
+  const rows = MATURITY_LEVELS.map((level) => {
+    const links = parts.filter((part) => part.level === level).map(linkOf);
+    return `| **${level}** | ${links.join(", ")} |`;
+  });
   const lines = [...Map.groupBy(parts, ({ path }) => path)].map(([path, ofPage]) => [path, ofPage.map(lineOf)] as const);
   return new Map([[TABLE_PAGE, rows], ...lines]);
 }
 
-function rowOf({ level, title, path, module }: Part): string {
-  return `| **${level}** | [${title}](${posix.relative("docs", path)}) |${module === undefined ? "" : ` \`${module}\``} |`;
+function linkOf({ title, path }: Part): string {
+  return `[${title}](${posix.relative("docs", path)})`;
 }
 
 function lineOf({ level, module }: Part): string {

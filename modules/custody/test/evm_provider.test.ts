@@ -110,13 +110,13 @@ t.test("runService: a failing task is logged once and shown in the metrics, dela
   await t.rejects(serveMetrics(service, { host: "127.0.0.1", port: server.port }), { code: "environment" });
 });
 
-t.test("alerts: they and the manual name the metrics that the programs have, and each alert is tested", async (t) => {
+t.test("alerts: they and the specification name the metrics that the programs have, and each alert is tested", async (t) => {
   const read = (path: string) => readFileSync(new URL(path, import.meta.url), "utf8");
   const alerts = read("../../../docs/venue/custody-alerts.yaml");
   const names = [...Object.keys(SERVICE_METRICS), "task_failing"].sort();
   t.same([...new Set(alerts.match(/(?<=sealstone_custody_)\w+/g))].sort(), names);
   t.same(
-    names.filter((name) => !read("../../../docs/venue/custody.md").includes(`\`${name}\``)),
+    names.filter((name) => !read("../commands/SPEC.md").includes(`\`${name}\``)),
     [],
   );
   t.same([...new Set(read("alerts_test.yaml").match(/(?<=alertname=")\w+/g))].sort(), alerts.match(/(?<=- alert: )\w+/g).sort());
