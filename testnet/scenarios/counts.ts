@@ -58,6 +58,15 @@ export async function countEffects(
 export const awaitsStrategy = (testnet: CountedTestnet, plan: CountedPlan): boolean =>
   gapsOf({ checks: [], faults: effectsOf({ ...plan.scenario, faults: [] }, { faults: [], ...countStrategies(testnet, plan) }) }).length > 0;
 
+/** Only a fault that the nodes count themselves depends on the chain's pace, as a lost message needs one to be sent. A repeated
+ *  fault keeps its rhythm. */
+export function awaitsFault(testnet: CountedTestnet, plan: CountedPlan, { fault, ids, isLifted, failure }: Seen): boolean {
+  const isInForce = ids.length > 0 && !isLifted && failure === undefined;
+  const { origins } = plan.written;
+  const isRepeated = origins.filter((origin) => origin === origins[fault.index]).length > 1;
+  return isInForce && !isRepeated && fault.fault.isOptional !== true && sumIn(directoriesOf(testnet, plan), ids) === 0;
+}
+
 function countStrategies(testnet: CountedTestnet, plan: CountedPlan): Pick<EffectCounts, "byzantine" | "builders"> {
   const { byzantine, weights } = plan.scenario;
   const nodes = directoriesOf(testnet, plan);

@@ -3,6 +3,7 @@
 
 import type { PlannedFault } from "./plan.ts";
 import { createScenarioClock, type ScenarioClock } from "./scenario_clock.ts";
+import { sleepUntil } from "./waiting.ts";
 
 export interface FaultSchedule {
   /** Call when a validator reaches this fault's trigger. Returns once the fault's first command is sent, or false if the validator has
@@ -29,6 +30,8 @@ export interface ScheduleParts {
   readonly overtimeMs: number;
   /** Whether a strategy that is not optional has had no effect yet. */
   readonly awaitsStrategy: () => boolean;
+  /** Whether this fault in force still lacks an effect that it needs. It then lasts up to `overtimeMs` longer. */
+  readonly awaitsEffect: (fault: PlannedFault) => boolean;
   /** Names the validators of a fault that still has a role. */
   readonly aim: (fault: PlannedFault) => PlannedFault;
   /** Each resolves when its step is complete, as a restart is once the validator serves. Neither rejects. */
@@ -138,6 +141,14 @@ class Run {
     this.#isHealing = true;
   }
 
+  /** A slow chain may send the first message that a fault matches only after the fault's time. */
+  async #awaitEffect(fault: PlannedFault): Promise<void> {
+    const { overtimeMs, awaitsEffect, signal, healNow } = this.#parts;
+    const untilMs = performance.now() + overtimeMs;
+    while (awaitsEffect(fault) && healNow?.aborted !== true && performance.now() < untilMs)
+      await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
+  }
+
   #miss(fault: PlannedFault, why: Miss): void {
     const isCancelled = this.#parts.healNow?.aborted === true;
     this.#missed.set(fault.index, isCancelled ? "cancelled" : why);
@@ -165,6 +176,7 @@ class Run {
     await this.#clock.hold(inject(fault));
     const prolonged = prolong?.(fault);
     await (endMs <= latestMs ? this.#clock.until(endMs) : this.#healed);
+    if (this.#parts.awaitsEffect(fault)) await this.#clock.hold(this.#awaitEffect(fault));
     if (fault.fault.isPermanent === true) return onEdge(fault, "stays");
     await prolonged?.(this.#clock);
     onEdge(fault, "ending");

@@ -16,7 +16,7 @@ import { isCausedByDiskError } from "../disk/error_exit.ts";
 import type { KernelCommand } from "../kernel/hosts.ts";
 import { createRpcClient } from "../monitor/rpc_client.ts";
 import { ProcessEnded } from "../processes/processes.ts";
-import { type CountedPlan, type CountedTestnet, countEffects, countSeen, type Seen } from "./counts.ts";
+import { awaitsFault, type CountedPlan, type CountedTestnet, countEffects, countSeen, type Seen } from "./counts.ts";
 import type { Miss } from "./fault_schedule.ts";
 import type { PlannedFault, ProcessPlan } from "./plan.ts";
 
@@ -24,6 +24,8 @@ export interface Injector {
   /** Sends the fault's first command before it returns. Neither this nor `lift` rejects. */
   inject(fault: PlannedFault): Promise<void>;
   lift(fault: PlannedFault): Promise<void>;
+  /** CF4: whether this fault, which has begun, should last until its first effect. */
+  awaitsEffect(fault: PlannedFault): boolean;
   /** Why commands were refused or failed. */
   readonly failures: readonly string[];
   /** The effects of the scenario's faults and strategies so far. */
@@ -107,6 +109,7 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
       const isIntact = own.storeChanges === 0;
       for (const command of end) await perform(isIntact && "mustRefuse" in command ? { ...command, mustRefuse: false } : command, own);
     },
+    awaitsEffect: ({ index }) => awaitsFault(testnet, plan, seen.get(index) as Seen),
     failures,
     count: (missed) => countEffects(testnet, plan, { seen, missed }),
   };

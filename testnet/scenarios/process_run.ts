@@ -215,6 +215,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       return plan.aim(fault, leader);
     },
     awaitsStrategy: () => awaitsStrategy(testnet, plan),
+    awaitsEffect: injector.awaitsEffect,
     inject: (fault) => injector.inject(fault).then(() => audit.reportFault(fault, "injected")),
     lift: injector.lift,
     prolong: prolongForStateSync(plan, { look: () => statusOf(testnet), onTooShort: audit.excuseStateSync, signal, healNow }),

@@ -22,6 +22,7 @@ function scheduleOf(faults: readonly PlannedFault[], more: Partial<ScheduleParts
     healMs: 100,
     overtimeMs: 0,
     awaitsStrategy: () => false,
+    awaitsEffect: () => false,
     signal: new AbortController().signal,
     aim: (fault) => ({ ...fault, process: 3 }),
     inject: async ({ process }) => void told.push(`kill ${process}`),
@@ -112,6 +113,21 @@ t.test("CF4: the heal waits for the first effect of a strategy, up to its limit"
     let looks = 0;
     await scheduleOf([], { healMs: 1, overtimeMs, awaitsStrategy: () => ++looks < 3 }).schedule.run();
     t.equal(looks, expected);
+  }
+});
+
+t.test("CF4: a fault lasts until its first effect, or for the overtime, and later steps wait", async (t) => {
+  for (const [overtimeMs, looksMax] of [
+    [600_000, 3],
+    [1, Number.POSITIVE_INFINITY],
+  ]) {
+    let looks = 0;
+    const steps = [];
+    const awaitsEffect = ({ index }) => index === 0 && ++looks < looksMax;
+    const onEdge = ({ index }, edge) => steps.push(`${index} ${edge}${looks > 1 ? ", waited" : ""}`);
+    const faults = [crashOf(0, { when: at(0), lastsMs: 1 }), crashOf(1, { when: at(5), lastsMs: 1 })];
+    await scheduleOf(faults, { healMs: 10, overtimeMs, awaitsEffect, onEdge }).schedule.run();
+    t.same(steps.slice(0, 4), ["0 begin", "0 ending, waited", "0 over, waited", "1 begin, waited"]);
   }
 });
 

@@ -48,6 +48,7 @@ async function run(t: Test, written: { readonly type: string }, isBroken: boolea
   await injector.inject(plan.faults[0] as PlannedFault);
   do await work();
   while ((await verdict()).outcome !== outcome);
+  if (!isBroken) t.notOk(injector.awaitsEffect(plan.faults[0]), "CF4: a fault that has had an effect ends on time");
   await injector.lift(plan.faults[0] as PlannedFault);
   t.match(await verdict(), { outcome, faults: [isBroken ? { count: 0, detail: String } : { path: "faults[0]" }] });
   t.same(injector.failures, []);
@@ -58,6 +59,22 @@ for (const written of FAULTS) {
   t.test(`CF1: ${written.type} whose injection does nothing is inconclusive`, (t) => run(t, written, true));
   t.test(`CF1: ${written.type} counts its effects`, (t) => run(t, written, false));
 }
+
+t.test("CF4: a link fault in force awaits its first effect, unless it is optional or repeats", async (t) => {
+  for (const [fields, awaits] of [
+    [{}, true],
+    [{ optional: true }, false],
+    [{ for: "100ms", every: "1s" }, false],
+  ]) {
+    const plan = planOf({ type: "cut", ...LINK, ...fields });
+    const { testnet } = await openMockTestnet(t, { isBroken: false, isLate: false, connections });
+    const injector = createInjector(testnet, plan);
+    await injector.inject(plan.faults[0]);
+    const inForce = injector.awaitsEffect(plan.faults[0]);
+    await injector.lift(plan.faults[0]);
+    t.same([inForce, injector.awaitsEffect(plan.faults[0])], [awaits, false]);
+  }
+});
 
 for (const written of FAULTS.filter(({ type }) => ["cut", "reset", "freeze", "slowDisk"].includes(type)))
   t.test(`TV8: ${written.type} in a script counts its effects, and without any it is inconclusive`, async (t) => {
