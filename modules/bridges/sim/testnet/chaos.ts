@@ -19,6 +19,7 @@ import type { RelayerEvent } from "../../client/relayer/events.ts";
 import { type Relayer, startRelayer } from "../../client/relayer/index.ts";
 import { remoteAccountOf } from "../../crypto/packets.ts";
 import { encodeCallOperations } from "../../wire/packet.ts";
+import { VALID_MS_DEFAULT } from "../../wire/terms.ts";
 import { AMOUNT_MAX, BRIDGE, type Cast, castOf, OWN_ASSET, REFILL_SECONDS, VOUCHER } from "../cast.ts";
 import { type Outcome, startLiar, steal, unfinished, unsafe } from "./adversaries.ts";
 import * as links from "./link.ts";
@@ -141,9 +142,12 @@ function startUsers({ plan, cast, link, route, clusters, clientsOf }: Run, isBus
   for (const user of perSecond > 0 ? cast.users : []) {
     const clients = clientsOf(user);
     for (const side of links.SIDES) {
+      // A slow machine may miss every short deadline, so the first packet of each user outlasts the run (BR63).
+      let validMs = side === 0 ? Math.max(plan.validMs, VALID_MS_DEFAULT) : plan.validMs;
       link.senders[side].repeat((2_000 * cast.users.length) / perSecond, async () => {
         if (!isBusy()) return;
-        const terms = { amount: BigInt(stream.between(1, side === 0 ? AMOUNT_MAX : AMOUNT_MAX / 4)), validMs: plan.validMs };
+        const terms = { amount: BigInt(stream.between(1, side === 0 ? AMOUNT_MAX : AMOUNT_MAX / 4)), validMs };
+        validMs = plan.validMs;
         const operations = encodeCallOperations([transfer({ to: user.account, asset: route.assets[links.otherOf(side)], ...terms })]);
         const operation = stream.chance(calls / (transfers + calls))
           ? link.ends[side].raw.operations.call({ bridge: BRIDGE, asset: route.assets[side], ...terms, gas: CALL_GAS, operations })
