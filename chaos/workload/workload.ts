@@ -50,7 +50,8 @@ export interface Workload {
   readNodes(nodes: RealNodes): readonly Promise<void>[];
   /** Submits and tracks a transaction that was made elsewhere. */
   follow(order: Order, atUs: number): void;
-  /** Sends one more valid transaction, if the scenario has clients. */
+  /** Sends one more valid transaction, if the scenario has clients. Its offer covers any congestion fee, since each refusal would leave a
+   *  nonce unused, until all further ones are beyond the window. */
   addTransfer(atUs: number): void;
   /** Ends the fault phase, possibly early. New transactions stop soon afterwards. */
   noteHeal(atUs: number): void;
@@ -124,8 +125,8 @@ function startWorkload(options: WorkloadOptions): Workload {
     send(kind, { client, atUs });
   }
 
-  function send(kind: WorkloadKind, { client, atUs }: { readonly client: number; readonly atUs: number }): void {
-    if (isLedger) begin(load, { kind, client: cast.clients[client] as Client, atUs, sealed });
+  function send(kind: WorkloadKind, { client, atUs }: { readonly client: number; readonly atUs: number }, base = load): void {
+    if (isLedger) begin(base, { kind, client: cast.clients[client] as Client, atUs, sealed });
     else opaque.begin({ kind, client, atUs });
   }
 
@@ -162,7 +163,7 @@ function startWorkload(options: WorkloadOptions): Workload {
     due: (atUs, countMax) => simulatedClient.due(atUs, countMax),
     follow: (order, atUs) => simulatedClient.send(order, atUs),
     addTransfer(atUs) {
-      if (clients > 0) send("transfer", { client: stream.below(clients), atUs });
+      if (clients > 0) send("transfer", { client: stream.below(clients), atUs }, { ...load, offerFactor: PRICE_MULTIPLE_MAX });
     },
     noteHeal(atUs) {
       endsAtUs = Math.min(endsAtUs, atUs + NEW_AFTER_FAULTS_US);

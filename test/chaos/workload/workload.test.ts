@@ -4,7 +4,10 @@
 import t from "tap";
 import { DEFAULT_WORKLOAD } from "../../../chaos/scenario/defaults.ts";
 import type { Workload } from "../../../chaos/scenario/manifest.ts";
+import { feeOf } from "../../../chaos/workload/genesis.ts";
+import { readTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
+import { PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../../support/codes.ts";
 import { Sequencer } from "./sequencer.ts";
 
@@ -146,4 +149,14 @@ t.test("createWorkload: the faults end before their time, and soon nothing new b
   t.ok(size > 10);
   submitUntil(10_000_000, 3_100_000);
   t.equal(seen.size, size, "the same are submitted again, since nobody answers");
+});
+
+t.test("addTransfer: the offer covers the highest congestion fee, and the ledger takes it", async (t) => {
+  const sequencer = new Sequencer({ seed: 1, perSecond: 0 });
+  for (let count = 0; count < 20; count++) sequencer.workload.addTransfer(0);
+  t.same([...sequencer.run().values()], []);
+  const payloads = sequencer.submissions.map((bytes) => readTransaction(bytes).payload);
+  const multiples = payloads.map(({ feeMax, operations }) => Number(feeMax) / feeOf(operations.length));
+  t.same([...new Set(multiples)], [PRICE_MULTIPLE_MAX]);
+  t.equal(sequencer.finalCount, 20);
 });
