@@ -42,8 +42,8 @@ function closePosition(venue: Venue, thief: Thief): boolean {
   const price = venue.contract().mark;
   const close = venue.order(PERPETUAL, { lots: -lots, price, mode: "limit", isReduceOnly: true });
   venue.run(["dealer", venue.order(PERPETUAL, { lots, price, mode: "postOnly" })], ["owner", close]);
-  // After a halt the contract trades in auctions.
-  if (venue.position() !== 0) thief.wait(20);
+  // After a halt the contract trades in auctions. A longer stride would let the index go stale, which ends the dealer's order.
+  for (let second = 0; second < 20 && venue.position() !== 0; second++) thief.wait(1);
   return venue.position() === 0;
 }
 
