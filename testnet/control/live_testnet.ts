@@ -280,7 +280,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       case "damage": {
         const { validator, damage } = command;
         requireState("damage", { name: `validator ${validator}`, state: states[validator] as ValidatorState });
-        damageStore(storeOf(directory.path, validator), damage);
+        damageStore(storeOf(directory.path, { node: validator, validators: count }), damage);
         return {
           done: `the store of validator ${validator} is ${DAMAGE_WORDS[damage.type]}; "restart ${validator}" shows what comes of it`,
         };

@@ -42,7 +42,8 @@ export async function performProcessAct(command: ProcessCommand, context: Proces
     word: validator,
   };
   requireState(what, { name, state });
-  const store = storeFaultsOf(directory, validator);
+  const index = { node: validator, validators: count };
+  const store = storeFaultsOf(directory, index);
   switch (what) {
     case "stop":
       states[validator] = "stopped";
@@ -52,7 +53,7 @@ export async function performProcessAct(command: ProcessCommand, context: Proces
     case "kill":
       states[validator] = "killed";
       await cluster.kill(validator);
-      if (command.isTorn === true) damageStore(storeOf(directory, validator), { type: "torn" });
+      if (command.isTorn === true) damageStore(storeOf(directory, index), { type: "torn" });
       load?.resubmit(validator);
       return `${name} is killed; "restart ${word}" starts it again`;
     case "pause":

@@ -2,8 +2,9 @@
 
 import { existsSync } from "node:fs";
 import { cp, readdir, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { CommandFailure } from "../../node/command/failure.ts";
+import { folderNameOf } from "../processes/cluster.ts";
 
 export interface StoreFaults {
   /** Replaces an earlier backup. */
@@ -13,11 +14,17 @@ export interface StoreFaults {
   rollBack(): Promise<void>;
 }
 
-export const storeOf = (network: string, validator: number): string => join(network, `v${validator}`, "data");
+/** Builders are numbered after the `validators`. */
+interface NodeIndex {
+  readonly node: number;
+  readonly validators: number;
+}
 
-export function storeFaultsOf(network: string, validator: number): StoreFaults {
-  const store = storeOf(network, validator);
-  const copy = join(network, `v${validator}`, "copy");
+export const storeOf = (network: string, { node, validators }: NodeIndex): string => join(network, folderNameOf(node, validators), "data");
+
+export function storeFaultsOf(network: string, index: NodeIndex): StoreFaults {
+  const store = storeOf(network, index);
+  const copy = join(dirname(store), "copy");
 
   async function replace({ from, to }: { readonly from: string; readonly to: string }): Promise<void> {
     await empty(to);
@@ -29,7 +36,7 @@ export function storeFaultsOf(network: string, validator: number): StoreFaults {
     wipe: () => empty(store),
     async rollBack() {
       if (!existsSync(copy)) {
-        throw new CommandFailure("usage", `there is no copy of this store: "backup ${validator}" makes one, before the validator goes on`);
+        throw new CommandFailure("usage", `there is no copy of this store: "backup ${index.node}" makes one, before the validator goes on`);
       }
       await replace({ from: copy, to: store });
     },

@@ -319,13 +319,13 @@ async function applicationPlanOf(options: ClusterOptions, operator?: AccountId):
 const tokenOf = ({ control }: ClusterOptions): Readonly<Record<string, string>> =>
   control === undefined ? {} : { [TOKEN_VARIABLE]: control.token };
 
-const folderOf = ({ directory, validators }: Layout, index: number): string => join(directory.path, nameOf(index, validators));
+const folderOf = ({ directory, validators }: Layout, index: number): string => join(directory.path, folderNameOf(index, validators));
 
 /** The directories in which the network's validators, and then its builders, record trace events. */
 export const factsOf = (directory: string, { validators, builders }: { readonly validators: number; readonly builders: number }) =>
-  Array.from({ length: validators + builders }, (_, index) => join(directory, nameOf(index, validators), "facts"));
+  Array.from({ length: validators + builders }, (_, index) => join(directory, folderNameOf(index, validators), "facts"));
 
-const nameOf = (index: number, validators: number): string => (index < validators ? `v${index}` : `b${index - validators}`);
+export const folderNameOf = (index: number, validators: number): string => (index < validators ? `v${index}` : `b${index - validators}`);
 
 /** A taken port is a failure of the environment. Any other such failure recurs, and is reported after the last attempt. */
 const mayHaveLostItsPort = ({ exitCode }: ProcessExit): boolean => exitCode === EXIT_CODES.environment;

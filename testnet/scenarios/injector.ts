@@ -47,7 +47,9 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
   async function perform(command: LiveCommand | KernelCommand, own: Seen): Promise<void> {
     if (command.type === "kernel") return plan.chaos.hosts?.perform(command);
     const changesStore = command.type === "damage" || (command.type === "process" && command.act === "wipe");
-    const digest = (): string => (changesStore ? digestOfJournal(storeOf(testnet.files.directory, command.validator)) : "");
+    const validators = plan.scenario.weights.length;
+    const digest = (): string =>
+      changesStore ? digestOfJournal(storeOf(testnet.files.directory, { node: command.validator, validators })) : "";
     const faultsBefore = testnet.inForce;
     try {
       const before = digest();

@@ -52,9 +52,9 @@ export async function openMockTestnet(t: Test, { isBroken, isLate, connections }
     if (command.type === "fault") tell(faults.active);
     if (command.type === "connections") connections.perform(command);
     if (command.type === "heal") connections.heal();
-    if (command.type === "damage") damageStore(storeOf(directory, 1), command.damage);
+    if (command.type === "damage") damageStore(storeOf(directory, { node: 1, validators: 4 }), command.damage);
     if (command.type !== "process") return;
-    if (command.act === "wipe") return storeFaultsOf(directory, 1).wipe();
+    if (command.act === "wipe") return storeFaultsOf(directory, { node: 1, validators: 4 }).wipe();
     process.state = command.act === "pause" ? "paused" : command.act === "kill" || command.act === "stop" ? "gone" : "up";
     if (process.state === "gone") await node.close();
   }
