@@ -214,7 +214,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       assert(leader !== undefined, "the first final block had a leader");
       return plan.aim(fault, leader);
     },
-    awaitsStrategy: () => awaitsStrategy(testnet, plan),
+    // Broken agreement heals at once, so until then the strategies have not had the expected effect (CF4).
+    awaitsStrategy: () => expect === "break" || awaitsStrategy(testnet, plan),
     awaitsEffect: injector.awaitsEffect,
     inject: (fault) => injector.inject(fault).then(() => audit.reportFault(fault, "injected")),
     lift: injector.lift,
