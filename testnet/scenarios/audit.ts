@@ -63,7 +63,7 @@ export interface AuditVerdict {
 }
 
 /** A trace event is written right after it gets its timestamp. Only a pause between the two delays it longer than this, which is rare. */
-const WRITTEN_US = 1_000_000;
+export const WRITTEN_US = 1_000_000;
 
 /** A partly checked run is inconclusive. */
 const NOT_ALL_CHECKED =

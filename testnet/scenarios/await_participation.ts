@@ -2,7 +2,7 @@
  *  and an idle chain has only one in each heartbeat, so clients keep the chain busy meanwhile. */
 
 import type { LiveStatus } from "../control/status.ts";
-import type { Audit } from "./audit.ts";
+import { type Audit, WRITTEN_US } from "./audit.ts";
 import type { Clients } from "./clients.ts";
 import type { ProcessPlan } from "./plan.ts";
 import { createProgressDeadline, LOOK_INTERVAL_MS } from "./progress_deadline.ts";
@@ -17,9 +17,11 @@ export interface ParticipationParts {
 
 /** Call once the run has settled, when every validator that will run again does. The checker bounds the wait by views. */
 export async function awaitParticipation(
-  { settleMsMax, chaos }: Pick<ProcessPlan, "settleMsMax" | "chaos">,
+  { settleMsMax, chaos, scenario }: Pick<ProcessPlan, "settleMsMax" | "chaos" | "scenario">,
   { audit, clients, look, signal }: ParticipationParts,
 ): Promise<void> {
+  // A run can settle with the first block of a new validator set. The audit reads that block later, and only then awaits the newcomers.
+  if (scenario.members !== undefined) await sleepUntil(performance.now() + WRITTEN_US / 1_000, signal);
   const deadline = createProgressDeadline(settleMsMax);
   const { validators } = await look();
   audit.exempt({ taken: chaos.exempt ?? [], down: validators.flatMap(({ validator, state }) => (state === "up" ? [] : validator)) });
