@@ -176,11 +176,11 @@ t.test("RV2: a node below the latest revision says what stays open, and how to r
     warnOfOlderRevision(await open(application, (genesis) => withRevision(genesis, number)), { warn: (_, line) => lines.push(line) });
     return lines;
   };
-  const [line] = await linesOf("ledger", 0);
-  t.match(line, /^at height 0 this chain has revision 0 of the rules, and the latest is \d\. .*sealstone upgrade plan revision$/);
+  const [line] = await linesOf("ledger", 1);
+  t.match(line, /^at height 0 this chain has revision 1 of the rules, and the latest is \d\. .*sealstone upgrade plan revision$/);
   t.strictSame(
     Object.values(CHANGES).filter(({ without }) => line.includes(without)),
-    Object.values(CHANGES).filter(({ modules }) => modules.includes("kernel")),
+    Object.values(CHANGES).filter((change) => change.revision > 1 && change.modules.includes("kernel")),
   );
   t.match(await linesOf("null", 0), [/the latest is \d\. Only a new chain can raise it/]);
   t.strictSame(await linesOf("ledger", LATEST_REVISION), []);
