@@ -1,5 +1,6 @@
 /** Proves the floors of the fees from the table of the module `fees` (FE19). */
 
+import "./codecs.ts";
 import { verifyTableProof } from "../crypto/table_proof.ts";
 import { fees } from "../types/fees/fees.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../types/fees/prices.ts";
