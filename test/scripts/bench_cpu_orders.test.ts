@@ -13,7 +13,11 @@ import { importFrom } from "../../scripts/bench/orders/venue.ts";
 const read = (file) => readFileSync(join(PROJECT_ROOT, file), "utf8");
 
 t.test("SP19: each patch fits once, and the package has no benchmark", async (t) => {
-  for (const [file, found] of PATCHES) t.equal(read(file).match(new RegExp(found, `g${found.flags}`))?.length, 1, `${file}: ${found}`);
+  for (const [file, found] of PATCHES) {
+    // The one global patch replaces both bundles of commands.
+    const matches = read(file).match(found.global ? found : new RegExp(found, `g${found.flags}`));
+    t.equal(matches?.length, found.global ? 2 : 1, `${file}: ${found}`);
+  }
   t.ok(JSON.parse(read("package.json")).files.includes("!scripts/bench/cpu_orders/**"));
 });
 
