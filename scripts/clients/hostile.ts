@@ -232,7 +232,11 @@ function checkDecrypted({ record, asked }: Twin): readonly Finding[] {
 }
 
 const submit = (body: Uint8Array): Promise<Response> =>
-  fetch(`${NODE}/v1/transactions`, { method: "POST", headers: { "content-type": "application/octet-stream" }, body });
+  fetch(`${NODE}/v1/transactions`, {
+    method: "POST",
+    headers: { "content-type": "application/octet-stream" },
+    body: body as Uint8Array<ArrayBuffer>,
+  });
 
 /** One envelope of each sender goes in a block, since a pool takes no second one with the same nonce. */
 async function orderAll(world: World, attacks: readonly Attack[]): Promise<void> {
