@@ -178,7 +178,8 @@ t.test("UP17: with the revision of release 0.5.0, a venue file and a template ge
   await t.rejects(init({ venue, revision: "2", validators: "1" }), /"margin: segregated" needs revision 3/);
   for (const [source, revision, version] of [
     [{ venue: fileOf(readFileSync(venue, "utf8").replace("margin: segregated", "")) }, "2", 2],
-    [{ venue }, undefined, 3],
+    [{ venue }, "3", 3],
+    [{ venue }, undefined, 4],
     [{ template }, "2", 2],
   ]) {
     const { genesis } = await init({ ...source, revision, validators: "1" });
