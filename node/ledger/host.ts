@@ -64,7 +64,29 @@ export async function startLedgerHost(options: HostOptions, cleanups: Cleanup[])
   startDue();
   application.listen({ onExecuted: startDue });
   application.onCertifiedRead?.(options.onHeaderWanted);
+  requestHeadersWhenIdle(application, options.onHeaderWanted, cleanups);
   return new Host(options, { parts, chain, application, shardWorkers }, cleanups);
+}
+
+/** Shorter than the start of a program, and longer than most gaps between the orders of a busy chain. */
+const IDLE_HEADER_MS = 100;
+
+/** A read is answered before the header that it requests. So without this, a program that starts after another one's unproven sealed
+ *  transaction would read the state before it. The replica ignores the request unless a sealed block lacks its header (CL32). */
+export function requestHeadersWhenIdle(application: NodeApplication, request: HostOptions["onHeaderWanted"], cleanups: Cleanup[]): void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let isStopped = false;
+  application.listen({
+    onExecuted({ height }) {
+      clearTimeout(timer);
+      if (!isStopped) timer = setTimeout(() => request(height), IDLE_HEADER_MS);
+    },
+  });
+  function stop(): void {
+    isStopped = true;
+    clearTimeout(timer);
+  }
+  cleanups.push({ name: "idle header requests", run: stop });
 }
 
 /** SH3: they start before the ledger, which may need them for its genesis. */

@@ -25,6 +25,8 @@ perpetuals: { contracts: { BTC/USD: { lot: 0.001, ${terms} } } }`;
   const accountOf = (name: string) => testnetAccount(REPORTERS[Number(name.replace("reporter-", "")) - 1] ?? name.length).id;
   const venue = await parseVenue(text, { modules: MODULES, file: "venue.yaml", accountOf });
   const client = clientOf(0);
+  // The commands run in this process, so no time passes in which a header could name their last block.
+  await client.barrier();
   const chain = {
     client,
     announced: [],
