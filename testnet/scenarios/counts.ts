@@ -58,13 +58,14 @@ export async function countEffects(
 export const awaitsStrategy = (testnet: CountedTestnet, plan: CountedPlan): boolean =>
   gapsOf({ checks: [], faults: effectsOf({ ...plan.scenario, faults: [] }, { faults: [], ...countStrategies(testnet, plan) }) }).length > 0;
 
-/** Only a fault that the nodes count themselves depends on the chain's pace, as a lost message needs one to be sent. A repeated
- *  fault keeps its rhythm. */
-export function awaitsFault(testnet: CountedTestnet, plan: CountedPlan, { fault, ids, isLifted, failure }: Seen): boolean {
+/** Only a fault that the nodes are told of depends on the chain's pace, as a lost message needs one to be sent. A repeated fault keeps
+ *  its rhythm. The count is the verdict's, which under `--kernel` comes from the kernel. */
+export async function awaitsFault(testnet: CountedTestnet, plan: CountedPlan, seen: Seen): Promise<boolean> {
+  const { fault, ids, isLifted, failure } = seen;
   const isInForce = ids.length > 0 && !isLifted && failure === undefined;
   const { origins } = plan.written;
   const isRepeated = origins.filter((origin) => origin === origins[fault.index]).length > 1;
-  return isInForce && !isRepeated && fault.fault.isOptional !== true && sumIn(directoriesOf(testnet, plan), ids) === 0;
+  return isInForce && !isRepeated && fault.fault.isOptional !== true && (await countSeen(testnet, plan, seen)).count === 0;
 }
 
 function countStrategies(testnet: CountedTestnet, plan: CountedPlan): Pick<EffectCounts, "byzantine" | "builders"> {

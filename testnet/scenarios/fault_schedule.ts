@@ -31,7 +31,7 @@ export interface ScheduleParts {
   /** Whether a strategy that is not optional has had no effect yet. */
   readonly awaitsStrategy: () => boolean;
   /** Whether this fault in force still lacks an effect that it needs. It then lasts up to `overtimeMs` longer. */
-  readonly awaitsEffect: (fault: PlannedFault) => boolean;
+  readonly awaitsEffect: (fault: PlannedFault) => Promise<boolean>;
   /** Names the validators of a fault that still has a role. */
   readonly aim: (fault: PlannedFault) => PlannedFault;
   /** Each resolves when its step is complete, as a restart is once the validator serves. Neither rejects. */
@@ -145,7 +145,7 @@ class Run {
   async #awaitEffect(fault: PlannedFault): Promise<void> {
     const { overtimeMs, awaitsEffect, signal, healNow } = this.#parts;
     const untilMs = performance.now() + overtimeMs;
-    while (awaitsEffect(fault) && healNow?.aborted !== true && performance.now() < untilMs)
+    while ((await awaitsEffect(fault)) && healNow?.aborted !== true && performance.now() < untilMs)
       await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
   }
 
@@ -176,7 +176,7 @@ class Run {
     await this.#clock.hold(inject(fault));
     const prolonged = prolong?.(fault);
     await (endMs <= latestMs ? this.#clock.until(endMs) : this.#healed);
-    if (this.#parts.awaitsEffect(fault)) await this.#clock.hold(this.#awaitEffect(fault));
+    if (await this.#parts.awaitsEffect(fault)) await this.#clock.hold(this.#awaitEffect(fault));
     if (fault.fault.isPermanent === true) return onEdge(fault, "stays");
     await prolonged?.(this.#clock);
     onEdge(fault, "ending");

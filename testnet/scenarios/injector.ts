@@ -25,7 +25,7 @@ export interface Injector {
   inject(fault: PlannedFault): Promise<void>;
   lift(fault: PlannedFault): Promise<void>;
   /** CF4: whether this fault, which has begun, should last until its first effect. */
-  awaitsEffect(fault: PlannedFault): boolean;
+  awaitsEffect(fault: PlannedFault): Promise<boolean>;
   /** Why commands were refused or failed. */
   readonly failures: readonly string[];
   /** The effects of the scenario's faults and strategies so far. */

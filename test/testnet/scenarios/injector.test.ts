@@ -48,7 +48,7 @@ async function run(t: Test, written: { readonly type: string }, isBroken: boolea
   await injector.inject(plan.faults[0] as PlannedFault);
   do await work();
   while ((await verdict()).outcome !== outcome);
-  if (!isBroken) t.notOk(injector.awaitsEffect(plan.faults[0]), "CF4: a fault that has had an effect ends on time");
+  if (!isBroken) t.notOk(await injector.awaitsEffect(plan.faults[0]), "CF4: a fault that has had an effect ends on time");
   await injector.lift(plan.faults[0] as PlannedFault);
   t.match(await verdict(), { outcome, faults: [isBroken ? { count: 0, detail: String } : { path: "faults[0]" }] });
   t.same(injector.failures, []);
@@ -70,10 +70,22 @@ t.test("CF4: a link fault in force awaits its first effect, unless it is optiona
     const { testnet } = await openMockTestnet(t, { isBroken: false, isLate: false, connections });
     const injector = createInjector(testnet, plan);
     await injector.inject(plan.faults[0]);
-    const inForce = injector.awaitsEffect(plan.faults[0]);
+    const inForce = await injector.awaitsEffect(plan.faults[0]);
     await injector.lift(plan.faults[0]);
-    t.same([inForce, injector.awaitsEffect(plan.faults[0])], [awaits, false]);
+    t.same([inForce, await injector.awaitsEffect(plan.faults[0])], [awaits, false]);
   }
+});
+
+t.test("CF4, KN4: a fault that the kernel makes awaits the kernel's count", async (t) => {
+  const { scenario } = parseScenario({ version: 1, faults: [{ type: "cut", ...LINK }] });
+  const { plan } = planProcesses(scenario, [], { isKernel: true });
+  let dropped = 0;
+  const { testnet } = await openMockTestnet(t, { isBroken: true, isLate: false, connections });
+  const injector = createInjector(testnet, { ...plan, chaos: { ...plan.chaos, hosts: { perform() {}, count: () => dropped } } });
+  await injector.inject(plan.faults[0]);
+  t.equal(await injector.awaitsEffect(plan.faults[0]), true);
+  dropped = 1;
+  t.equal(await injector.awaitsEffect(plan.faults[0]), false);
 });
 
 for (const written of FAULTS.filter(({ type }) => ["cut", "reset", "freeze", "slowDisk"].includes(type)))
