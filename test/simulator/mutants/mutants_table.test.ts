@@ -22,6 +22,7 @@ import { parsePatch } from "../../../simulator/mutants/patch.ts";
 import { SECOND_GUARDS } from "../../../simulator/mutants/second_guards.ts";
 import { findMutant, readMutants } from "../../../simulator/mutants/table.ts";
 import { listCorpus, modules } from "../../support/simulator.ts";
+import { KERNEL_FAULTS_DO_NOTHING } from "../../testnet/kernel/idle_faults.ts";
 
 const MUTANTS = readMutants();
 const MUTANTS_MIN = 50;
@@ -45,7 +46,7 @@ function faultOf(text: string): string | undefined {
 }
 
 t.test("PB2: MUTANTS: each edit's text occurs exactly once, the mutated file still parses and differs", async (t) => {
-  for (const mutant of MUTANTS) {
+  for (const mutant of [...MUTANTS, KERNEL_FAULTS_DO_NOTHING]) {
     for (const { file, find } of editsOf(mutant)) t.equal(occurrencesOf(sourceOf(file), find), 1, `${mutant.name}: ${file}`);
     for (const file of filesOf(mutant)) {
       const mutated = mutate(sourceOf(file), mutant, file);
