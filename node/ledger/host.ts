@@ -78,8 +78,9 @@ export function requestHeadersWhenIdle(application: NodeApplication, request: Ho
   let isStopped = false;
   application.listen({
     onExecuted({ height }) {
+      const requestIdleHeader = (): void => request(height);
       clearTimeout(timer);
-      if (!isStopped) timer = setTimeout(() => request(height), IDLE_HEADER_MS);
+      if (!isStopped) timer = setTimeout(requestIdleHeader, IDLE_HEADER_MS);
     },
   });
   function stop(): void {

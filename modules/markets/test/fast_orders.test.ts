@@ -17,6 +17,15 @@ import { sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";
 
 t.setTimeout(240_000);
 
+// An idle node requests a header by itself, which would hide a read that requests none. So only the test of that rule fires its timer.
+let fireIdleTimer: () => void;
+const realSetTimeout = globalThis.setTimeout;
+globalThis.setTimeout = (run, ...rest) => {
+  if (run.name !== "requestIdleHeader") return realSetTimeout(run, ...rest);
+  fireIdleTimer = run;
+};
+t.teardown(() => Object.assign(globalThis, { setTimeout: realSetTimeout }));
+
 const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 600_000, sealingSuite: nobleSealing().suite };
 const chain = { plan: undefined, receipts: true, devName: "orders", extraAssets: { count: 2, owners: 2 }, parameters };
 const { chainId, accounts, node } = await startShopChain(t, chain);
@@ -71,6 +80,16 @@ t.test("CL32: a read without a wait asks for the header too", async (t) => {
   const { status } = await sender.follow(transaction, { via: rpc });
   await until("there is a proof", async () => (await rpc.receiptProof(transaction.hash)).ok);
   t.equal((await jsonOf(node, "status")).executedHeight, status.height + 1);
+});
+
+t.test("CL32: on an idle chain, a program's first proven read has another program's unproven sealed transaction", async (t) => {
+  const sender = createSender({ rpc: { ...rpc }, chainId, account: bob, deadlineMs: 60_000 });
+  const transaction = await sender.prepare([deposit({ asset: 1, grains: 1 })], { isSealed: true });
+  const { status } = await sender.follow(transaction, { via: rpc });
+  t.equal((await jsonOf(node, "status")).executedHeight, status.height);
+  fireIdleTimer();
+  await until("a header follows without any read of a proof", async () => (await jsonOf(node, "status")).executedHeight > status.height);
+  t.ok((await createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }).receiptProof(transaction.hash)).ok);
 });
 
 t.test("CL28: buy: has the same outcome from a node that sends no status with the proof", async (t) => {
