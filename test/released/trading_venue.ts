@@ -11,14 +11,15 @@ import { until } from "./local_nodes.ts";
 import { checkOut } from "./releases.ts";
 import { startVenue, VALIDATORS } from "./running_venue.ts";
 
-const FILE = `
+const fileOf = (hasBot) => `
 name: upgraded
 validators: 4
-chain: { heartbeat: 500ms, sealing: false }
+chain: { heartbeat: 500ms, sealing: ${hasBot} }
 assets: { USD: { decimals: 6 }, ETH: { decimals: 18 } }
 accounts:
   long: { balances: [100000 USD] }
   short: { balances: [100000 USD] }
+  bot: { balances: [100000 USD] }
   signer: {}
 spot:
   markets: { ETH/USD: { tick: 0.01 } }
@@ -40,10 +41,10 @@ const MINUTE_MS = 60_000;
 /** X160: the first accounts have a checkpoint at midnight, which makes their profit pending. */
 const MIDNIGHT_MS = Date.UTC(2026, 0, 1);
 
-async function openVenue(t, release) {
+async function openVenue(t, release, hasBot) {
   const checkout = checkOut(t, release);
   const releasedSdk = await import(pathToFileURL(join(checkout, "client", "index.ts")).href);
-  const venue = await startVenue(t, { checkout, file: FILE, startMs: MIDNIGHT_MS - 10 * MINUTE_MS });
+  const venue = await startVenue(t, { checkout, file: fileOf(hasBot), startMs: MIDNIGHT_MS - 5 * MINUTE_MS });
   function clientOf(sdk, name) {
     const account = readFileSync(venue.seedFileOf(name), "utf8").trim();
     return sdk.createClient({ url: venue.urls, account, deadlineMs: 120_000 }).use(sdk.margin).use(sdk.oracles);
@@ -75,7 +76,7 @@ async function openVenue(t, release) {
 
 async function trade({ programs: { long, short, signer }, moveMark, setTime }) {
   for (const trader of [long, short]) await trader.margin.deposit({ amount: "20000" });
-  // X42: a jump of the clock is an outage, which starts a grace period only once there are positions.
+  // X42: a jump of the clock is an outage, but one below five minutes starts a grace period only once there are positions.
   const jumpedMs = MIDNIGHT_MS - MINUTE_MS / 2;
   const indexMs = async () => (await long.oracles.index("BTC/USD", { prove: false })).validMs;
   await moveMark("60500");
@@ -91,6 +92,37 @@ async function trade({ programs: { long, short, signer }, moveMark, setTime }) {
   await signer.margin.removeFeeTier({ volume: "9000000" });
   await signer.margin.setFeeTier({ volume: "10000", takerFee: "0.03%", makerFee: "0.004%" });
   await until("the checkpoint has passed", async () => (await indexMs()) > MIDNIGHT_MS);
+}
+
+/** Places an order far from the mark and cancels it, again and again, with the release's SDK. */
+async function startBot(t, { clientOf, releasedSdk }) {
+  const { margin } = clientOf(releasedSdk, "bot");
+  await margin.deposit({ amount: "20000" });
+  const lanes = new Set();
+  const failures = [];
+  let rounds = 0;
+  let isOn = true;
+  async function round() {
+    const { receipt } = await margin.buy({ market, size: "0.01", price: "57000" });
+    lanes.add(receipt.status.lane);
+    await margin.cancel({ market });
+  }
+  async function run() {
+    for (; isOn; await sleep(100), rounds++) await round().catch((error) => failures.push(String(error)));
+    return { lanes: [...lanes], failures };
+  }
+  const running = run();
+  function stop() {
+    isOn = false;
+    return running;
+  }
+  t.teardown(stop);
+  /** Waits for a round that begins after the call. */
+  function nextRound() {
+    const wanted = rounds + 2;
+    return until("the bot has made a round", async () => rounds >= wanted);
+  }
+  return { stop, nextRound };
 }
 
 const micros = (dollars) => Math.round(1e6 * Number(dollars));
@@ -137,9 +169,10 @@ export async function takePlan({ at, own, urls, seedFileOf, reach, statusOf }) {
   return plan;
 }
 
-/** Trades, and then upgrades each validator and each program in turn. `before` is what `accounts` gave under the release. */
-export async function upgradeProcesses(t, release) {
-  const venue = await openVenue(t, release);
+/** Trades, and then upgrades each validator and each program in turn. `before` is what `accounts` gave under the release. With
+ *  `hasBot` the chain has the encrypted mempool, and is under load from the first upgrade on. */
+export async function upgradeProcesses(t, release, { hasBot = false } = {}) {
+  const venue = await openVenue(t, release, hasBot);
   const { programs, clientOf, urls } = venue;
   const accounts = () => Promise.all(TRADERS.map((name) => accountOf(programs[name])));
   const plan = (...words) => succeed("upgrade", "plan", ...words, "--node", urls[0]);
@@ -156,13 +189,17 @@ export async function upgradeProcesses(t, release) {
     fees: { contracts: [{ takerFee: "0.03%" }] },
   });
 
-  for (const validator of VALIDATORS) await venue.upgrade(validator);
+  const bot = hasBot ? await startBot(t, venue) : undefined;
+  for (const validator of VALIDATORS) {
+    await venue.upgrade(validator);
+    await bot?.nextRound();
+  }
   t.strictSame(await accounts(), before, "new validators, old programs");
   for (const name of PROGRAMS) {
     programs[name] = clientOf(currentSdk, name);
     t.strictSame(await accounts(), before, `${name} has the new SDK`);
   }
-  return { ...venue, accounts, before, plan };
+  return { ...venue, accounts, before, plan, bot };
 }
 
 export async function fillOldStop(t, venue) {
