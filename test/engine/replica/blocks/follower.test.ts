@@ -23,8 +23,8 @@ interface Following {
 }
 
 /** `passes`: does this message reach the observer? */
-function follow(seed: number, passes: (passing: Passing, following: Following) => boolean): Following {
-  const cluster = createSealedCluster({ count: VALIDATORS, observers: 1, seed, config: { syncDelayMs: SYNC_DELAY_MS } });
+function follow(seed: number, passes: (passing: Passing, following: Following) => boolean, options = {}): Following {
+  const cluster = createSealedCluster({ count: VALIDATORS, observers: 1, seed, config: { syncDelayMs: SYNC_DELAY_MS }, ...options });
   const [validator, observer] = [cluster.nodes[0], cluster.nodes[VALIDATORS]] as [ClusterNode, ClusterNode];
   cluster.generateKey();
   cluster.run({ forMs: 2_000 });
@@ -73,15 +73,35 @@ function followed(t: Test, { cluster, observer }: Following): void {
 }
 
 t.test("observer: transactions come long after their blocks, it waits for them and asks for nothing", async (t) => {
-  const following = follow(1, delayTransactions);
+  // A QC reaches the observer after three message delays, so at 3 to 5 ms each it cannot overtake the proposal.
+  const following = follow(1, delayTransactions, { delayMs: [3, 5] });
   following.work();
   followed(t, following);
-  // A proposal may be overtaken by what is certified above it. By seed, that happens to 2 to 10 of 800 blocks.
+  t.same(following.asked(), []);
+});
+
+t.test("observer: a QC overtakes its proposal, it asks for that block once, and for no other", async (t) => {
+  const proposed = new Set<number>();
+  const overtaken = new Set<string>();
+  const receive = ({ index }, input) => {
+    if (index !== VALIDATORS) return input;
+    if (input.type === "proposal") proposed.add(input.proposal.header.view);
+    if (input.type === "certificate" && !proposed.has(input.certificate.ballot.view)) overtaken.add(input.certificate.ballot.blockHash);
+    return input;
+  };
+  const following = follow(1, delayTransactions, { delayMs: [1, 5], receive });
+  const { effects, finalized } = following.observer;
+  const before = effects.length;
+  overtaken.clear();
+  following.work();
+  followed(t, following);
+  t.ok(overtaken.size > 0, "some proposals were overtaken");
   t.same(
-    following.asked().filter((type) => type !== "block"),
-    [],
+    effects.slice(before).flatMap(({ type, request }) => (type === "request" ? request : [])),
+    [...overtaken].map((hash) => ({ type: "block", hash })),
   );
-  t.ok(following.asked().length <= following.observer.finalized.length / 50);
+  // The share depends only on the drawn delays: by seed, 2 to 10 of 800 blocks.
+  t.ok(overtaken.size <= finalized.length / 50);
 });
 
 t.test("observer: a transaction never comes, it is asked for", async (t) => {
