@@ -83,6 +83,12 @@ class Core implements Consensus {
     const entry = view === machine.view ? machine.admittedBy : machine.records.get(view).admittedBy;
     return entry?.ballot.kind === "commit" ? (machine.certificates.of("vote", entry.ballot.view) ?? entry) : entry;
   };
+  readonly fastVotersOf: Consensus["fastVotersOf"] = (blockHash, { epoch, view, height, proposer }) =>
+    this.#machine.votes
+      .slotsFor({ kind: "fastVote", epoch, view, height, blockHash })
+      .flatMap(({ from, vote }) =>
+        from.type === "validator" && from.validator === vote.validator && vote.validator !== proposer ? from.peer : [],
+      );
   readonly isDistant: Consensus["isDistant"] = (leader) => this.#machine.pacemaker.isDistant(leader);
   readonly knownChain: Consensus["knownChain"] = () => knownChainOf(this.#machine);
   readonly leaderOf: Consensus["leaderOf"] = (view) => leaderUnder(this.#machine, bestParentOf(this.#machine).facts, view);

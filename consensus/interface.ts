@@ -12,7 +12,7 @@ import type { BlockHeader, Justification, Proposal, ProposalContents } from "../
 import type { BlockHash, Epoch, Height, Moment, StateRoot, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { Changes } from "../types/revisions.ts";
-import type { PenaltyReason, Sender } from "../types/sender.ts";
+import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
 import type { Evidence } from "../types/votes/evidence.ts";
 import type { HeldSignatures } from "../types/votes/held_signatures.ts";
 import type { NoFcProof } from "../types/votes/no_fc_proof.ts";
@@ -296,6 +296,8 @@ export interface Consensus {
   readonly usualDelayMs: number;
   /** True if the leader's mean delay > `usualDelayMs` + 25 ms (LT8). */
   readonly isDistant: (leader: ValidatorIndex) => boolean;
+  /** The peers whose own fast votes name this block, without its proposer, in order of arrival (FF7). */
+  readonly fastVotersOf: (blockHash: BlockHash, header: BlockHeader) => readonly PeerKey[];
   /** True while commit votes await their signature check. If it is false and a final block still has no CC, a signature was wrong
    *  (SP14). */
   readonly hasPostponedCheck: boolean;

@@ -34,14 +34,14 @@ import type { LedgerClient } from "./ledger/client.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Sealing } from "./sealing/sealing.ts";
 
-export interface PendingRequest {
+export interface Query {
   readonly request: SyncRequest;
   readonly blockHash: BlockHash | undefined;
   /** FF7: the block is not certified, and only this peer was asked for it. */
   readonly voter?: PeerKey | undefined;
+  /** The peers to ask, in turn. If there are none, the driver chooses. */
+  readonly candidates: readonly PeerKey[];
 }
-
-export type Query = PendingRequest & { readonly candidates: readonly PeerKey[] };
 
 /** A request that is repeated while it is open: see `hedges.ts`. */
 export interface Hedge {
@@ -102,7 +102,7 @@ export interface Context {
   readonly isFinalityProven: (certificate: Certificate) => boolean;
   /** Verifies the signature, the parent's certificate and the shape of the justification, none of which the block's hash covers. */
   readonly isJustified: (block: Block) => boolean;
-  readonly requests: Map<number, PendingRequest>;
+  readonly requests: Map<number, Query>;
   readonly hedges: Map<SyncRequest, Hedge>;
   /** When each armed timer is due. */
   readonly armed: Map<ReplicaTimer, number>;
@@ -158,7 +158,7 @@ export function isPassedByClaims({ wallMs, blocks: { syncPeers, finalHeader } }:
 /** Sends a request; the response or failure comes back under its id. */
 export function sendRequest(context: Context, query: Query): void {
   const requestId = context.nextRequestId++;
-  context.requests.set(requestId, { request: query.request, blockHash: query.blockHash, voter: query.voter });
+  context.requests.set(requestId, query);
   const { requestDeadlineMs: deadlineMs } = context.config;
   context.outbox.effects.push({ type: "request", requestId, candidates: query.candidates, request: query.request, deadlineMs });
 }

@@ -20,7 +20,7 @@ import {
 } from "./blocks/final_flow.ts";
 import { fetchCertified, noteLeader, sendHedged, sendPriorityCopies } from "./blocks/hedges.ts";
 import { relayProposal } from "./blocks/proposal_relay.ts";
-import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
+import { askFastVoters, fetchVotedBlock } from "./blocks/voted_blocks.ts";
 import { WorkRelay } from "./blocks/work_relay.ts";
 import { isBundleWaiting } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
@@ -84,6 +84,7 @@ class Machine implements Replica {
     if (lease !== undefined && isHolder(lease)) advanceRequests(context, lease);
     this.#workRelay.advance(context, { hasWork: this.#isWorkReported });
     sendPriorityCopies(context);
+    askFastVoters(context);
     sendHeaderRequest(context);
     context.blocks.transactionCache.endStep();
     return finishStep(context);
@@ -270,7 +271,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
     case "fetchBlock":
       return fetchCertified(context, effect.blockHash);
     case "fetchVotedBlock":
-      return fetchVotedBlock(context, effect);
+      return effect.from.type === "self" ? undefined : fetchVotedBlock(context, effect.blockHash, effect.from.peer);
     case "fetchTimeoutCertificates": {
       if (isRequested(context, "timeoutCertificates", undefined)) return;
       const { fromView, toView } = effect;

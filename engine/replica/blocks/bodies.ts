@@ -25,6 +25,8 @@ export interface Body {
   isStored: boolean;
   /** How often missing transactions were asked for. */
   fetches: number;
+  /** How many of the block's fast voters `askFastVoters` has asked for missing transactions (FF7). */
+  votersAsked: number;
   /** When missing transactions may first be requested; undefined until the proposal is processed. */
   graceEndMs: number | undefined;
 }
@@ -162,6 +164,7 @@ function gather(
     state: "incomplete",
     isStored: false,
     fetches: 0,
+    votersAsked: 0,
     graceEndMs: undefined,
   };
   // A body with a duplicate hash, or with hashes that do not match the root, can never be valid, so nothing is fetched for it.

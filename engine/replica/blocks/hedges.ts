@@ -107,7 +107,7 @@ function armHedges(context: Context): void {
   if (context.hedges.size > 0) armHedgeTimer(context, Math.min(...[...context.hedges.values()].map(({ dueMs }) => dueMs)));
 }
 
-function armHedgeTimer(context: Context, dueMs: number): void {
+export function armHedgeTimer(context: Context, dueMs: number): void {
   const afterMs = Math.ceil(dueMs - context.nowMs);
   if ((context.armed.get("hedge") ?? 0) > context.nowMs + afterMs) context.armed.delete("hedge");
   armTimer(context, "hedge", afterMs);
