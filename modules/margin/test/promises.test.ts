@@ -9,8 +9,20 @@ import { oracles } from "../../oracles/api.ts";
 import { venue as venueKeys } from "../../venue/api.ts";
 import { margin } from "../api.ts";
 import { encodePayments } from "../wire/repayments.ts";
+import { NO_TRIGGER_OPTIONS } from "../wire/trigger_options.ts";
 
 const market = 2;
+const PERSISTENT_STOP = {
+  ...NO_TRIGGER_OPTIONS,
+  id: 1,
+  side: "sell",
+  kind: "stop",
+  triggerPrice: 118_000,
+  limit: 112_100,
+  size: 10_000,
+  isReduceOnly: true,
+  persists: true,
+};
 const grainsOf = (dollars) => dollars * Number(DOLLAR);
 const dollarsOf = (grains) => Math.round(grains / Number(DOLLAR));
 const op = (name, input) => slotsOf(margin, name, { subaccount: 1, market, ...input });
@@ -141,5 +153,56 @@ t.test("X283: two repayments around the end of a week take half of a fund, and b
     announce(50_000);
     wait(2);
     t.equal(dollarsOf(contract().fund.equity), 50_000, "a week after the last repayment");
+  }
+});
+
+t.test("X262: above the loss limit, a stop waits for a bid within a quarter of the initial rate", async (t) => {
+  const { venue, order, pass, health } = await open();
+  venue.must("alice", op("placeTriggerOrder", PERSISTENT_STOP));
+  venue.must("bob", order("buy", 10_000, 56_500));
+  pass(3, 58_000);
+  t.match(health("alice"), { positions: [{ size: 10_000, mark: 116_000 }], triggers: [{ id: 1 }] });
+  venue.must("bob", order("buy", 10_000, 56_600));
+  pass(2);
+  t.strictSame(health("alice").positions, []);
+});
+
+t.test("X54: the limit on one order refuses a close, and spares a reduce-only trigger", async (t) => {
+  const { venue, order, pass, health } = await open();
+  venue.must("alice", { type: "orderLimitSet", subaccount: 1, units: 1_000 });
+  venue.must("bob", order("buy", 10_000, 58_900));
+  t.equal(venue.send("alice", { ...order("sell", 10_000, 58_900), isReduceOnly: true }), "orderAboveLimit");
+  venue.must("alice", op("placeTriggerOrder", PERSISTENT_STOP));
+  pass(2, 58_900);
+  t.strictSame(health("alice").positions, []);
+});
+
+t.test("X54: a sale counts against the limit at the higher of its price and the best bid", async (t) => {
+  const { venue, money } = await open();
+  const spot = { type: "place", subaccount: 0, market: 1, mode: "limit", size: 1_000, tillMs: 0 };
+  const account = { type: "subaccountOpen", subaccount: 0 };
+  venue.must("bob", account, { type: "deposit", subaccount: 0, ...money(5_000) });
+  venue.must("alice", account, { type: "deposit", subaccount: 0, asset: venue.eth, grains: 5_000_000 });
+  venue.must("alice", { type: "orderLimitSet", subaccount: 0, units: 1_000 });
+  const sell = (id, dollars) => venue.send("alice", { ...spot, id, side: "sell", mode: "immediateOrCancel", price: 100 * dollars });
+  t.same([sell(1, 900), sell(2, 1_001)], ["ok", "orderAboveLimit"]);
+  venue.must("bob", { ...spot, id: 1, side: "buy", price: 100_100 });
+  t.equal(sell(3, 900), "orderAboveLimit");
+});
+
+t.test("X160: a low lowers what can leave at once if it lasts an hour, and not if it passes between two checks", async (t) => {
+  for (const [lowMs, withdrawable] of [
+    [0, 70_000],
+    [3_600_000, 60_000],
+  ]) {
+    const { venue, order, pass, health } = await open();
+    pass(2, 59_000);
+    venue.run([], lowMs);
+    pass(lowMs === 0 ? 2 : 65);
+    pass(2, 61_500);
+    venue.must("bob", order("buy", 10_000, 61_500));
+    venue.must("alice", order("sell", 10_000, 61_500));
+    pass(6);
+    t.same([dollarsOf(health("alice").equity), dollarsOf(health("alice").withdrawable)], [85_000, withdrawable]);
   }
 });
