@@ -89,6 +89,7 @@ export const CHAPTERS: readonly Chapter[] = [
       ...inFolder("reference", "commands configuration genesis rpc sdk result-codes costs metrics runtimes"),
       ...inFolder("reference", "resources deployments signer plans successor-chain"),
       ...inFolder("reference", "venue venue-changes index-tables transactions"),
+      ...inFolder("reference", "markets-examples margin-examples venue-examples custody-examples"),
       ...inFolder("reference", "release-changes earlier-rules formats"),
     ],
   },
