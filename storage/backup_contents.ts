@@ -1,5 +1,6 @@
 /** E32: lists the files of a backup, each with its size and a checksum of its end. A live store treats a short journal as a crash, so
- *  only this list distinguishes a complete backup from a truncated transfer. Record checksums detect damage before the end of a file. */
+ *  only this list distinguishes a complete backup from a truncated transfer. Record checksums detect damage before the end of a file.
+ *  SQLite has none, so a database is listed with a checksum of all its bytes too. */
 
 import { crc32 } from "node:zlib";
 import { StoreError } from "./errors.ts";
@@ -7,25 +8,28 @@ import type { Files, OpenFile } from "./files/files.ts";
 import type { ListedFile, StoredIdentity } from "./files/identity_file.ts";
 
 /** `name` is relative to the directory. */
-export function describeFile(files: Files, { directory, name }: { readonly directory: string; readonly name: string }): ListedFile {
+export function describeFile(
+  files: Files,
+  { directory, name, isDatabase }: { readonly directory: string; readonly name: string; readonly isDatabase: boolean },
+): ListedFile {
   const file = files.open(`${directory}/${name}`);
   try {
-    return { name, size: file.size, endCrc: endCrcOf(file) };
+    return { name, size: file.size, endCrc: endCrcOf(file), ...(isDatabase ? { wholeCrc: wholeCrcOf(file) } : {}) };
   } finally {
     file.close();
   }
 }
 
-/** Throws StoreError "corrupt" for the first listed file that is missing or has a different end. Backups of earlier releases have no
- *  list. */
+/** Throws StoreError "corrupt" for the first listed file that is missing or has changed. Backups of earlier releases have no list. */
 export function checkContents(files: Files, directory: string, { contents = [] }: StoredIdentity): void {
   // An earlier release that opens a backup in place creates a counter, and leaves the now outdated list unchanged.
   if (files.exists(`${directory}/counter`)) return;
-  for (const { name, size, endCrc } of contents) {
+  for (const { name, size, endCrc, wholeCrc } of contents) {
     if (!files.exists(`${directory}/${name}`)) throw incompleteError(`${name} is missing`);
-    const found = describeFile(files, { directory, name });
+    const found = describeFile(files, { directory, name, isDatabase: wholeCrc !== undefined });
     if (found.size !== size) throw incompleteError(`${name} has ${found.size} bytes and had ${size} when the backup was made`);
     if (found.endCrc !== endCrc) throw incompleteError(`the end of ${name} has changed since the backup was made`);
+    if (found.wholeCrc !== wholeCrc) throw incompleteError(`${name} has changed since the backup was made`);
   }
 }
 
@@ -33,6 +37,14 @@ export function checkContents(files: Files, directory: string, { contents = [] }
 const END_BYTES = 64 * 1024;
 
 const endCrcOf = (file: OpenFile): number => crc32(file.read(Math.max(0, file.size - END_BYTES), END_BYTES));
+
+const READ_BYTES = 1024 * 1024;
+
+function wholeCrcOf(file: OpenFile): number {
+  let crc = 0;
+  for (let position = 0; position < file.size; position += READ_BYTES) crc = crc32(file.read(position, READ_BYTES), crc);
+  return crc;
+}
 
 function incompleteError(what: string): StoreError {
   const message =

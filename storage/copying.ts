@@ -88,11 +88,11 @@ async function copyAll(from: string, to: string, databases: readonly string[]): 
   for (const name of databases) await copyDatabase(from, to, name);
   await syncNow(to);
   // The identity file is written last, as at creation, so its presence proves that the copy is complete.
-  await writeListedIdentity(from, to);
+  await writeListedIdentity(from, to, databases);
 }
 
 /** E32: writes the store's identity with the list of copied files. */
-async function writeListedIdentity(from: string, to: string): Promise<void> {
+async function writeListedIdentity(from: string, to: string, databases: readonly string[]): Promise<void> {
   const files = createRealFiles({ isReadOnly: true });
   const identity = readIdentity(files, from);
   if (identity === undefined) throw noStoreError(from);
@@ -100,7 +100,7 @@ async function writeListedIdentity(from: string, to: string): Promise<void> {
   const names = [...(await namesIn(to)), ...snapshots.map((name) => `snapshots/${name}`)];
   const contents = names
     .filter((name) => name !== "snapshots" && name !== "snapshots/chunks")
-    .map((name) => describeFile(files, { directory: to, name }));
+    .map((name) => describeFile(files, { directory: to, name, isDatabase: databases.includes(name) }));
   writeIdentity(files, to, { ...identity, contents }, identity.format);
 }
 

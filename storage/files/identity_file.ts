@@ -28,6 +28,8 @@ export interface ListedFile {
   readonly size: number;
   /** CRC-32 of its last bytes. */
   readonly endCrc: number;
+  /** CRC-32 of the whole file. Only a database has it, and not in a backup of 0.6.0 or earlier. */
+  readonly wholeCrc?: number;
 }
 
 export const IDENTITY_FILE = "identity";
@@ -40,7 +42,10 @@ export function writeIdentity(files: Files, directory: string, identity: StoredI
     `validator ${identity.validatorKey}`,
     `store ${toHex(identity.storeId)}`,
     ...(identity.signingId === undefined ? [] : [`signs as ${toHex(identity.signingId)}`]),
-    ...(identity.contents ?? []).map(({ name, size, endCrc }) => `file ${name} ${size} ${endCrc}`),
+    ...(identity.contents ?? []).flatMap(({ name, size, endCrc, wholeCrc }) => [
+      `file ${name} ${size} ${endCrc}`,
+      ...(wholeCrc === undefined ? [] : [`whole ${wholeCrc}`]),
+    ]),
   ].join("\n");
   const bytes = new TextEncoder().encode(`${text}\nchecksum ${checksumOf(text)}\n`);
   replaceNow(files, { directory, name: IDENTITY_FILE, bytes });
@@ -79,10 +84,11 @@ export function readIdentity(files: Files, directory: string): StoredIdentity | 
     throw corruptError(`The file "${IDENTITY_FILE}" cannot be read.`);
   }
   const signing = match?.[4] === undefined ? {} : { signingId: fromHex(match[4]) };
-  const contents = Array.from(body.matchAll(LISTED_FILE), ([, name = "", size, endCrc]) => ({
+  const contents = Array.from(body.matchAll(LISTED_FILE), ([, name = "", size, endCrc, wholeCrc]) => ({
     name,
     size: Number(size),
     endCrc: Number(endCrc),
+    ...(wholeCrc === undefined ? {} : { wholeCrc: Number(wholeCrc) }),
   }));
   return {
     chainId,
@@ -122,7 +128,7 @@ const IDENTITY_TEXT =
   /^sealstone store format [^\n]+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;
 
 /** Earlier releases skip these lines, so they restore our backups too. */
-const LISTED_FILE = /^file (\S+) (\d+) (\d+)$/gm;
+const LISTED_FILE = /^file (\S+) (\d+) (\d+)(?:\nwhole (\d+))?$/gm;
 
 function checksumOf(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 32);

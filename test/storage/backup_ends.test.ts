@@ -3,6 +3,7 @@
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import t, { type Test } from "tap";
 import { MarketEvents } from "../../modules/markets/node/event_store.ts";
 import { copyStore, restoreStore } from "../../storage/copying.ts";
@@ -60,6 +61,24 @@ t.test("E32: any file of a backup is cut short, ends in zeros or is missing: che
     }
   }
   t.equal(inspectStore(backup, { checksAll: true }).finalHeight, HEIGHTS);
+});
+
+t.test("E32: one byte of a database in a backup has changed: check and restore refuse it, wherever the byte is", async (t) => {
+  const { at } = await backedUp(t);
+  const database = new DatabaseSync(at("data/markets.sqlite"));
+  database.exec("CREATE TABLE filler AS SELECT zeroblob(1500000) AS bytes");
+  database.close();
+  await copyStore(at("data"), at("large"), { databases: DATABASES });
+  const whole = fs.readFileSync(at("large/markets.sqlite"));
+  for (const offset of [100_000, 1_200_000]) {
+    fs.writeFileSync(at("large/markets.sqlite"), Uint8Array.from(whole).with(offset, whole[offset] ^ 1));
+    const refusal = { code: "corrupt", message: /markets.sqlite has changed/ };
+    t.throws(() => inspectStore(at("large"), { checksAll: true }), refusal);
+    await t.rejects(restoreStore(at("large"), at(`refused-${offset}`), { databases: DATABASES }), refusal);
+  }
+  fs.writeFileSync(at("large/markets.sqlite"), whole);
+  await restoreStore(at("large"), at("restored"), { databases: DATABASES });
+  t.equal(inspectStore(at("restored"), { checksAll: true }).finalHeight, HEIGHTS);
 });
 
 t.test("E32: restoreStore: with damage accepted, a backup with a cut journal gives the heights that are left", async (t) => {
