@@ -1,0 +1,68 @@
+/** What the manual promises about a payment's secrecy and its failures, against a real validator. */
+
+import t from "tap";
+import { accountFromSeed, createClient, generateSeed } from "../../client/index.ts";
+import { toHex } from "../../types/bytes.ts";
+import { startShopChain } from "../support/shop_chain.ts";
+
+t.setTimeout(240_000);
+
+const { chainId, accounts, node } = await startShopChain(t);
+const [alice, bob] = accounts;
+const PATIENT = { url: node.rpcUrl, chainId, account: alice, deadlineMs: 120_000, requestDeadlineMs: 60_000 };
+const client = createClient(PATIENT);
+const newId = (): string => accountFromSeed(generateSeed()).id;
+
+t.test("pay: one node learns the payee before the payment is final, and with open: false none does", async (t) => {
+  const url = ["/first", "/second"].map((name) => node.rpcUrl + name);
+  async function nodesThatSeePayee(payment) {
+    const names = new Set();
+    const recording = (address, init) => {
+      const [, name, path] = /\/(first|second)(.*)/.exec(address);
+      const body = init.body instanceof Uint8Array ? toHex(init.body) : init.body;
+      if (`${path} ${body}`.includes(bob.id)) names.add(name);
+      return fetch(node.rpcUrl + path, init);
+    };
+    await createClient({ ...PATIENT, url, fetch: recording }).pay({ to: bob.id, amount: 1n, prove: false, ...payment });
+    return names.size;
+  }
+  t.equal(await nodesThatSeePayee({}), 1);
+  t.equal(await nodesThatSeePayee({ open: false }), 0);
+  t.equal(await nodesThatSeePayee({ open: false, sealed: false }), 1, "the recording sees an unencrypted payee");
+});
+
+t.test("CL17: a payment that a node has got and rejected is unfinished, never notSent, and its bytes still pay", async (t) => {
+  const to = newId();
+  const rejections = [
+    [400, "badRequest"],
+    [413, "tooLarge"],
+    [422, "badSignature"],
+  ];
+  for (const [status, code] of rejections) {
+    let kept: Uint8Array;
+    const rejecting = async (address, init) => {
+      if (!address.endsWith("/v1/transactions")) return fetch(address, init);
+      kept = Uint8Array.from(init.body);
+      return Response.json({ error: { code, canRetry: false } }, { status });
+    };
+    await t.rejects(createClient({ ...PATIENT, fetch: rejecting }).pay({ to, amount: 1n }), { type: "unfinished", reason: code });
+    await client.resume(kept, { prove: false });
+  }
+  t.equal((await client.balance({ account: to })).units, 3n);
+});
+
+t.test("pay: a failed payment opens the payee's account, costs as much as one that succeeds, and is in the payee's events", async (t) => {
+  const [paid, unpaid] = [newId(), newId()];
+  const unitsLeft = async () => (await client.balance()).units;
+  const before = await unitsLeft();
+  await client.pay({ to: paid, amount: 1n });
+  const between = await unitsLeft();
+  const { receipt } = await client.pay({ to: unpaid, amount: 2n ** 100n }).catch((error) => error);
+  t.equal(between - (await unitsLeft()), before - between - 1n);
+  t.hasStrict(await client.balance({ account: unpaid }), { isOpen: true, units: 0n });
+  const events = client.watch({ account: unpaid, types: ["receipt"], from: receipt.height });
+  const { value } = await events.next();
+  await events.return();
+  t.equal(value.hash, receipt.hash);
+  t.not(value.code, 0);
+});
