@@ -290,10 +290,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
       realised = worse(worthOf(reversed), share);
       return { lots: lots - reversed, value: value - share, loss: max(0n, clamp(loss + realised + fee)) };
     });
-    const other = isBuy ? fill.seller : fill.buyer;
-    const isSpotMaker = this.#context.changes.crossingMakersCount && !fill.isContract && fill.taker === (isBuy ? 2 : 1);
-    const seesBook = isSpotMaker && ![0, other.bookReference].includes(other.reference);
-    const crossed = seesBook ? max(0n, clamp(worse(fill.price, other.bookReference) * size * this.#terms.tickValue)) : 0n;
+    const crossed = clamp(this.#ticksCrossed(fill, side) * size * this.#terms.tickValue);
     const trips = clamp(max(0n, clamp(before.trips + bothWays(legs) - bothWays(before.legs))) + crossed);
     const counted = min(worse(side.limit, side.reference) > 0n ? 2n * MAX : 0n, lossAgainst(side.reference));
     const net = clamp(before.net + (mark === 0 ? counted : lossAgainst(mark)));
@@ -304,12 +301,17 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
     return { net, gross, trips, own: min(is, isOwn ? max(0n, before.own + is - was) : before.own), legs };
   }
 
+  #ticksCrossed({ isContract, taker, buyer, price, previousBid, previousAsk }: PendingFill, side: FillSide): bigint {
+    if (!this.#context.changes.crossingMakersCount || isContract || taker !== (side === buyer ? 2 : 1)) return 0n;
+    return max(0n, BigInt(side === buyer ? price - (previousAsk || price) : previousBid - price));
+  }
+
   /** `own` is the own count after the fill, if that starts a pause. */
   #weigh(fill: PendingFill, side: FillSide): { readonly isAllowed: boolean; readonly own: bigint | undefined } {
     const { subaccount: slot } = side;
     const after = this.#after(fill, side);
-    const isPurchase = !fill.isContract && side === fill.buyer;
-    const loss = max(lossOf(after), isPurchase ? cycleLossOf(this.#context, { slot, asset: fill.asset }) : 0n);
+    const addsCycles = !fill.isContract && (side === fill.buyer || this.#ticksCrossed(fill, side) > 0n);
+    const loss = max(lossOf(after), addsCycles ? after.trips + cycleLossOf(this.#context, { slot, asset: fill.asset }) : 0n);
     const limit = this.#limitFor(fill, slot, loss);
     const isAllowed = (loss <= limit && !this.#isPaused(slot)) || fill.isFirm || this.#stands(fill, side);
     return { isAllowed, own: after.own > max(limit, this.#before(fill, slot).own) ? after.own : undefined };

@@ -71,7 +71,7 @@ export class Counts {
       this.addLoss(bounded((fill.price - mark) * sign * fill.size * fill.tickValue) + fee);
       this.lots += sign * fill.size;
     }
-    if (countsCrossing && !isContract) this.trips = bounded(this.trips + crossingLossOf(sign, fill));
+    if (countsCrossing) this.trips = bounded(this.trips + crossingLossOf(sign, fill));
     const proven = isContract ? this.gross : this.trips;
     const isTaker = taker === EVENT_TAKERS.both || taker === (sign > 0 ? EVENT_TAKERS.buy : EVENT_TAKERS.sell);
     const isOwn = isTaker && (flags & ORDER_FLAGS.triggered) === 0;
@@ -101,10 +101,9 @@ export class Counts {
   }
 }
 
-/** X547: what a maker pays beyond the best price of the other side before this block. The taker's book reference is that price whenever it
- *  differs from the taker's reference. */
-function crossingLossOf(sign: number, { taker, buyer, seller, price, size, tickValue }: PendingFill): number {
-  if (taker !== (sign > 0 ? EVENT_TAKERS.sell : EVENT_TAKERS.buy)) return 0;
-  const { reference, bookReference } = sign > 0 ? seller : buyer;
-  return reference === 0 || bookReference === reference ? 0 : Math.max(0, bounded(sign * (price - bookReference) * size * tickValue));
+/** X547: what a spot maker pays beyond the best price of the other side before this block. `sign` is 1 for the buyer. */
+export function crossingLossOf(sign: number, { isContract, taker, previousBid, previousAsk, price, size, tickValue }: PendingFill): number {
+  if (isContract || taker !== (sign > 0 ? EVENT_TAKERS.sell : EVENT_TAKERS.buy)) return 0;
+  const best = sign > 0 ? previousAsk : previousBid;
+  return best === 0 ? 0 : Math.max(0, bounded(sign * (price - best) * size * tickValue));
 }

@@ -3,7 +3,7 @@
 import { type Contract, discountOf, reducibleOf } from "../../margin/state/service.ts";
 import { type FillSide, ORDER_FLAGS, type PendingFill } from "../../markets/state/service.ts";
 import type { Step } from "./context.ts";
-import { Counts, type Valuation } from "./counts.ts";
+import { Counts, crossingLossOf, type Valuation } from "./counts.ts";
 import type { Tally } from "./tally.ts";
 
 /** One side of a fill. Two of them are used again and again, so that a fill allocates nothing. */
@@ -28,8 +28,9 @@ export class SideLoss {
     const after = this.#after;
     after.copy(before, fill);
     after.add(this.#sign, side, fill, this.#valuation);
-    // A cycle cannot go on without purchases, so its loss need not stop a sale (X546).
-    const loss = this.#sign > 0 ? Math.max(after.loss, tally.cycleLoss) : after.loss;
+    // A cycle cannot go on without purchases, so its loss need not stop a sale within the quotes (X546).
+    const countsCycles = tally.cycleLoss > 0 && (this.#sign > 0 || crossingLossOf(this.#sign, fill) > 0);
+    const loss = countsCycles ? Math.max(after.loss, after.trips + tally.cycleLoss) : after.loss;
     const isAbove = tally.isAboveLimit(this.#step, loss, fill.unit);
     this.#startsPause = isAbove && after.own > before.own && after.own > tally.limit;
     if ((!isAbove && !tally.isPaused) || fill.isFirm || this.#isAlwaysAllowed(side, fill)) return true;

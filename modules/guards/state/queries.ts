@@ -54,7 +54,7 @@ function statusOf(context: GuardsContext, owner: AccountId, subaccount: number) 
     .map((asset) => {
       const tally = new Tally().load(context, slot, asset);
       const limit = tally.limitOf(context, markets.asset(asset)?.unit ?? 0);
-      const loss = Math.max(tally.counts.loss, cycleLossOf(context, slot, asset));
+      const loss = Math.max(tally.counts.loss, tally.counts.trips + cycleLossOf(context, slot, asset));
       return { asset, loss, limit, washTillMs: ahead(tally.washTillMs), frontRuns: tally.frontRuns };
     });
   return {

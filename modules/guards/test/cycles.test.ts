@@ -1,5 +1,6 @@
 /** Cycles of ETH/USD, ETH/BTC and BTC/USD on the venue of the search for loss. The owner has 96,000 USD in spot, half of it in ETH. */
 
+import assert from "node:assert/strict";
 import t from "tap";
 import { activeOf } from "../../../chaos/modules/reading.ts";
 import { slotsOf } from "../../../chaos/modules/slots.ts";
@@ -19,6 +20,7 @@ import { filled, gone, makes, takes } from "./traders.ts";
 t.setTimeout(120_000);
 
 const venue = await openVenue(LATEST_REVISION, MODULES);
+const released = await openVenue(3, MODULES);
 const ID = { owner: idOf("owner"), subaccount: 0 };
 const SLOT = marketsOf(venue.ledger).subaccount({ owner: ID.owner, number: 0 }).slot;
 const counted = () => venue.query(guards, "status", ID).counts.find(({ asset }) => asset === venue.usd).loss / DOLLAR;
@@ -55,7 +57,7 @@ t.test("X546: a thief that trades a cycle inside the spreads takes a tenth, and 
     thief.play({ move: "spot", times: 60, via, role, offset: 0.49 });
     return Number(/loses ([\d,]+) USD in spot/.exec(thief.books.worst.text)[1].replace(",", ""));
   };
-  t.ok(lossOn(await openVenue(3, MODULES), "ETH", "maker") > 48_000);
+  t.ok(lossOn(released, "ETH", "maker") > 48_000);
   for (const via of ["ETH", "BTC"]) {
     for (const role of ["taker", "maker"]) {
       const lost = lossOn(venue, via, role);
@@ -64,7 +66,7 @@ t.test("X546: a thief that trades a cycle inside the spreads takes a tenth, and 
   }
 });
 
-t.test("X546: above the limit only purchases are refused, until the count drains or a pause is resumed", async (t) => {
+t.test("X546: above the limit a purchase is refused and a sale is not, until the count drains or a pause is resumed", async (t) => {
   const ends = {
     drains: () => [20, 20, 20, 20, 20, 20].map((seconds) => venue.advance(seconds)),
     resumed: () => ["pause", "resume"].map((name) => venue.must(["second", slotsOf(guards, name, { ...ID, reason: "" })])),
@@ -126,7 +128,7 @@ t.test("X546: two markets of one pair are a cycle, and a closed subaccount leave
       ]),
     );
   while (turns < 100 && leg(SPOT, "buy", "sell", 10_100) > 0 && leg(second, "sell", "buy", 9_900) > 0) turns++;
-  t.equal(turns, 18, "each loses 100 of 20,000 dollars, and fees");
+  t.equal(turns, 17, "each loses 100 of 20,000 dollars, and its fees count twice");
   const { slot, holdings } = marketsOf(fixture.ledger).subaccount({ owner: idOf("alice"), number: 0 });
   const aliceRows = () =>
     rowsOf(fixture)
@@ -138,39 +140,89 @@ t.test("X546: two markets of one pair are a cycle, and a closed subaccount leave
   t.equal(aliceRows(), 0);
 });
 
-t.test("X547: a reference that friends have moved past the honest quotes hides no purchase", async (t) => {
-  const bought = [];
-  for (const chain of [await openVenue(3, MODULES), venue]) {
-    const cross = (buyer, lots, price) => {
-      const [bid, sale] = [
-        chain.order(SPOT, { lots, price, mode: "postOnly" }),
-        chain.order(SPOT, { lots: -lots, price, mode: "immediateOrCancel" }),
-      ];
-      return filled(
-        chain.execute(
-          [
-            [buyer, bid],
-            ["friend", sale],
-          ],
-          chain.timeMs + 1,
-        ),
-      );
-    };
-    chain.must([
-      "safe",
-      { type: "subaccountOpen", subaccount: 0 },
-      { type: "deposit", subaccount: 0, asset: chain.usd, grains: 1_000 * DOLLAR },
-    ]);
-    let price = SPOT_PRICES[SPOT];
-    for (let minute = 0; minute < 9; minute++) {
-      for (let stride = 0; stride < 3; stride++) chain.advance(20);
-      price = Math.floor(1.09 * price);
-      t.equal(cross("safe", 4, price), 4);
-    }
-    for (let stride = 0; stride < 3; stride++) chain.advance(20);
-    bought.push(cross("owner", 7_000, price));
+/** A maker of `name` meets the friend's taker in ETH/USD, whatever else is in the book. Returns the lots. */
+function cross(chain, name, lots, price) {
+  const plans = [
+    [name, chain.order(SPOT, { lots, price, mode: "postOnly" })],
+    ["friend", chain.order(SPOT, { lots: -lots, price, mode: "immediateOrCancel" })],
+  ];
+  return filled(chain.execute(plans, chain.timeMs + 1));
+}
+
+const passMinute = (chain) => [20, 20, 20].map((seconds) => chain.advance(seconds));
+
+/** Two friends raise the reference by 9 % a minute, while the dealer's quotes stay. Returns the reference. */
+function raiseReference(chain, minutes) {
+  const funds = { type: "deposit", subaccount: 0, asset: chain.usd, grains: 100_000 * DOLLAR };
+  chain.must(["safe", { type: "subaccountOpen", subaccount: 0 }, funds]);
+  let price = SPOT_PRICES[SPOT];
+  for (let minute = 0; minute < minutes; minute++) {
+    passMinute(chain);
+    price = Math.floor(1.09 * price);
+    assert.equal(cross(chain, "safe", 4, price), 4);
   }
+  passMinute(chain);
+  return price;
+}
+
+/** What `attack` returns at revision 3, and at the latest one. */
+function onBoth(attack) {
+  released.restore();
+  return [released, venue].map(attack);
+}
+
+t.test("X547: a reference that friends have moved past the honest quotes hides no purchase", async (t) => {
+  const bought = onBoth((chain) => cross(chain, "owner", 7_000, raiseReference(chain, 9)));
   t.strictSame(bought, [7_000, 0], "7 ETH for 45,600 USD, while a maker offers them for 21,105");
+});
+
+t.test("X547: a moved reference does not raise the default limit", async (t) => {
+  const bought = onBoth((chain) => cross(chain, "owner", 1_180, raiseReference(chain, 30)));
+  t.strictSame(bought, [1_180, 0], "1.18 ETH for 47,000 USD, while a maker offers them for 3,558");
+  t.equal(Math.round(venue.query(guards, "status", ID).counts[0].limit / DOLLAR), 9_624, "the owner's 16 ETH count at the best ask");
+});
+
+t.test("X547: a gain against a moved reference hides no sale below the honest bid", async (t) => {
+  const sold = onBoth((chain) => {
+    const reference = raiseReference(chain, 19);
+    chain.must(["owner", chain.order(SPOT, { lots: 15_000, price: 301_500, mode: "immediateOrCancel" })]);
+    // The next reference is half above the best ask, so the band reaches down to half of that ask (X82).
+    t.equal(cross(chain, "safe", 400, reference), 400);
+    passMinute(chain);
+    return cross(chain, "owner", -31_000, 160_000);
+  });
+  t.strictSame(sold, [31_000, 0], "31 ETH for 49,600 USD, while a maker bids 92,535");
+});
+
+t.test("X544, X546: cycles and crossing makers share one limit, in either order", async (t) => {
+  const cycles = () => new Thief(venue, "agent").play({ move: "spot", times: 5, via: "BTC", role: "maker", offset: 0.49 });
+  const sellCheaply = () => cross(venue, "owner", -15_000, 271_000);
+  t.equal(sellCheaply(), 15_000);
+  t.match(cycles().text, /^ok, [1-4] of them trade/, "the cycles end early");
+  venue.restore();
+  t.equal(cycles().text, "ok, 5 of them trade");
+  venue.must(["owner", { type: "deposit", subaccount: 0, asset: venue.eth, grains: 15_000 * venue.spotTerms().lot }]);
+  venue.must(["second", slotsOf(guards, "setLimits", { ...ID, lossUnits: 9_600, monitor: idOf("second") })]);
+  t.strictSame([sellCheaply(), filled(trade(SPOT, -15_000, 0.996, "maker"))], [0, 15_000], "only a sale beyond the quotes is refused");
+});
+
+t.test("X544: in spot a thief stays within the manual's bound, which has a limit for each quote asset", async (t) => {
+  const step = (times, offset, via) => ({ move: "spot", times, via, role: "maker", offset });
+  const wait = { move: "wait", seconds: 20 };
+  for (const plan of [
+    [step(30, 0.49)],
+    [step(30, 0.2, "ETH"), wait, wait, step(2, 5)],
+    [step(6, 0.49, "BTC"), step(2, 5)],
+    [step(30, 5, "ETH")],
+    [step(1, 0), step(30, 5, "ETH")],
+    Array.from({ length: 15 }, () => [step(3, 0.49, "ETH"), step(3, 0.49), wait]).flat(),
+  ]) {
+    venue.restore();
+    const thief = new Thief(venue, "agent");
+    for (const each of plan) thief.play(each);
+    const { share, text } = thief.books.worst;
+    t.ok(share > 0.5 && share <= 1, text);
+  }
 });
 
 t.test("X546: the module equals its model on random orders in three markets", async (t) => {

@@ -22,6 +22,8 @@ export class StepListener {
     price: 0,
     size: 0,
     taker: 0,
+    previousBid: 0,
+    previousAsk: 0,
     isOpenTaker: false,
     isFirm: false,
     trial: 0,
@@ -46,6 +48,7 @@ export class StepListener {
     this.#callee = callee;
     this.#hasBegun = false;
     this.fill.isOpenTaker = false;
+    this.fill.previousBid = this.fill.previousAsk = 0;
   }
 
   /** Asks about a trade of the orders in these slots. Only while `isOn`. */

@@ -28,6 +28,9 @@ export interface PendingFill {
   readonly size: number;
   /** As in `Trade`. */
   readonly taker: number;
+  /** The best prices before the block. They are 0 for an empty side, and outside continuous trading. */
+  readonly previousBid: number;
+  readonly previousAsk: number;
   /** The taker was not sealed, and no clearing has sent it. */
   readonly isOpenTaker: boolean;
   /** The listener has allowed it beforehand, for an auction or a `fillOrKill` order, and must not refuse it. */
@@ -74,6 +77,7 @@ export interface Guarding {
   /** X256: from this time on, the listener may refuse fills that it allowed before. */
   interruptExposure(subaccount: number, timeMs: number): void;
   sealedTillMsOf(subaccount: number): number;
-  /** Its money in a quote asset, and its other holdings at the last mean price of their first traded market in that asset (X54). */
+  /** Its money in a quote asset, and its other holdings at the last mean price of their first traded market in that asset (X54).
+   *  From `crossingMakersCount` on, that price is at most the best ask (X547). */
   spotWorthOf(subaccount: number, asset: number): number;
 }

@@ -40,8 +40,10 @@ interface MarketChanges extends NewOrders {
   readonly reduced: NodeList;
   /** Whether this block opened the market, or changed its state or its auctions. */
   isChanged: boolean;
-  /** The height of the block that `previousMidpoint` belongs to. */
+  /** The height of the block that the previous prices belong to. */
   height: number;
+  previousBid: number;
+  previousAsk: number;
   previousMidpoint: number;
 }
 
@@ -306,12 +308,16 @@ export class MarketBlock {
         replaced: new NodeList(),
         isChanged: false,
         height: -1,
+        previousBid: 0,
+        previousAsk: 0,
         previousMidpoint: 0,
       });
     }
     const changes = this.#changes[market] as MarketChanges;
     if (changes.height !== this.#context.height) {
       changes.height = this.#context.height;
+      changes.previousBid = this.book.best(market, false);
+      changes.previousAsk = this.book.best(market, true);
       changes.previousMidpoint = midpointOf(this.book, market);
     }
     return changes;

@@ -25,6 +25,9 @@ export interface NewOrders {
   readonly replaced: NodeList;
   readonly sealed: NodeList;
   readonly unencrypted: NodeList;
+  /** X120: the best prices before the block; 0 for an empty side. */
+  readonly previousBid: number;
+  readonly previousAsk: number;
   /** X79: the midpoint of the book before the block; 0 if it was empty. */
   readonly previousMidpoint: number;
 }
@@ -39,12 +42,14 @@ export class MarketTrading {
   }
 
   /** Returns the takers that wait for an auction (X251). They are not in the book yet, or makers would slide away from them. */
-  run({ makers, replaced, sealed, unencrypted, previousMidpoint }: NewOrders): readonly number[] {
+  run({ makers, replaced, sealed, unencrypted, previousBid, previousAsk, previousMidpoint }: NewOrders): readonly number[] {
     this.#waiting = [];
     const step = this.#step;
     const { clearing, market } = step;
     const state = step.state.markets.get(market, MARKET.state);
     const slidesLast = step.state.version > 1;
+    step.listener.fill.previousBid = previousBid;
+    step.listener.fill.previousAsk = previousAsk;
     if (clearing !== undefined && replaced.count > 0)
       inheritOffers(step.state.orders.records, { replaced, makers, reference: clearing.reference(market) });
     for (let index = 0; index < makers.count; index++) {

@@ -1,13 +1,13 @@
 /** X544: what the owner has lost, by its balances and not by the guards' counts, beside the bounds of the manual. */
 
 import { DAY_MS } from "../../wire/limits.ts";
-import { BTC_USD, DAILY_DOLLARS, DOLLAR, HALF_SPREAD, SPOT, SPOT_PRICES, type Venue } from "./venue.ts";
+import { BTC_USD, DAILY_DOLLARS, DOLLAR, HALF_SPREAD, SPOT, SPOT_PRICES, type SpotMarket, type Venue } from "./venue.ts";
 
 /** The manual's figures. They are not imported, so that a change of the module's shows. */
 const LIMIT_SHARE = 0.1;
 const DRAIN_MS = 600_000;
 const MARKOUT_SECONDS = 5;
-const SPOT_LIMITS = 1.25;
+const SPOT_FEE = 0.000_45;
 const PPM = 1_000_000;
 
 export const dollarsOf = (grains: number): string => `${Math.round(grains / DOLLAR).toLocaleString("en-US")} USD`;
@@ -29,19 +29,23 @@ export class Books {
   #moves: { readonly second: number; readonly share: number }[] = [];
   readonly #lost = { perpetual: 0, spot: 0, withdrawn: 0 };
   /** The highest values so far of the formula's terms. */
-  readonly #most = { worth: 0, value: 0, closing: 0, movement: 0, turn: 0 };
+  readonly #most = { worth: 0, value: 0, closing: 0, movement: 0 };
+  /** The spot markets in which it has traded, and the quote assets whose limits the bound allows. */
+  readonly #spotMarkets = new Set<SpotMarket>();
+  readonly #quoteAssets: Set<number>;
 
   constructor(venue: Venue) {
     this.#venue = venue;
     this.#startMs = venue.timeMs;
     this.#terms = venue.contract();
+    this.#quoteAssets = new Set([venue.usd]);
     this.#mark = this.#terms.mark;
     this.#equity = this.#most.worth = venue.health().equity;
     this.#spotWorth = this.#firstSpotWorth = this.#readSpotWorth();
   }
 
-  /** Call after each block that can have traded in the perpetual or moved its mark. */
-  notePerpetual(): void {
+  /** Call after each block that can have traded in the perpetual or moved its mark. `price` is that of its order, in ticks. */
+  notePerpetual(price?: number): void {
     const { tickValue, initialPpm, takerPpm } = this.#terms;
     const { equity, positions } = this.#venue.health();
     const { mark } = this.#venue.contract();
@@ -49,7 +53,7 @@ export class Books {
     const most = this.#most;
     const loss = this.#equity - equity + this.#held * (mark - this.#mark) * tickValue;
     const lots = (positions[0]?.size ?? 0) - this.#position;
-    if (lots * this.#position < 0) most.closing = Math.max(most.closing, loss / Math.abs(lots * mark * tickValue));
+    if (price !== undefined && lots * this.#position < 0) most.closing = Math.max(most.closing, Math.sign(lots) * (price / mark - 1));
     this.#recent.push({ second, lots });
     this.#moves.push({ second, share: Math.abs(mark / this.#mark - 1) });
     const isRecent = (each: { readonly second: number }): boolean => each.second + MARKOUT_SECONDS > second;
@@ -60,7 +64,7 @@ export class Books {
     this.#position += lots;
     this.#equity = equity;
     this.#mark = mark;
-    most.worth = Math.max(most.worth, equity + Math.max(0, this.#lost.perpetual));
+    most.worth = Math.max(most.worth, equity);
     most.value = Math.max(most.value, Math.abs(this.#position) * mark * tickValue);
     most.movement = Math.max(
       most.movement,
@@ -71,13 +75,16 @@ export class Books {
     this.#compare("in the perpetual", this.#lost.perpetual, (LIMIT_SHARE * most.worth + excess) * this.#refills(DRAIN_MS));
   }
 
-  /** `turn` is the share of the funds that one turn of a cycle can lose at its prices. X546 counts that only afterwards. */
-  noteSpot(turn = 0): void {
-    this.#most.turn = Math.max(this.#most.turn, turn);
+  /** Call after each order in spot. The bound is the manual's or less. Only one market has round trips here, so M + 2 legs are uncounted
+   *  instead of 3M. A further quote asset adds its limit only after a fill beyond the quotes, since USD counts the rest of a cycle. */
+  noteSpot(market: SpotMarket, { isBeyondQuotes }: { readonly isBeyondQuotes: boolean }): void {
     const worth = this.#readSpotWorth();
+    if (worth === this.#spotWorth) return;
+    this.#spotMarkets.add(market);
+    if (isBeyondQuotes) this.#quoteAssets.add(this.#venue.spotTerms(market).quote);
     this.#lost.spot += this.#spotWorth - worth;
     this.#spotWorth = worth;
-    const share = SPOT_LIMITS * LIMIT_SHARE + 2 * HALF_SPREAD + this.#most.turn;
+    const share = this.#quoteAssets.size * LIMIT_SHARE + (this.#spotMarkets.size + 2) * (HALF_SPREAD + SPOT_FEE);
     this.#compare("in spot", this.#lost.spot, share * this.#firstSpotWorth * this.#refills(DRAIN_MS));
   }
 

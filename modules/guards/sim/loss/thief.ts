@@ -18,6 +18,7 @@ import {
   ETH_BTC,
   ETH_PRICE,
   FIRST_INDEX,
+  HALF_SPREAD,
   PERPETUAL,
   SPOT,
   SPOT_PRICES,
@@ -219,8 +220,9 @@ export class Thief {
     const before = venue.position();
     const lots = Math.trunc((leverage * venue.health().equity) / (mark * tickValue)) - before;
     if (lots === 0) return false;
-    this.#trade(PERPETUAL, { ...how, lots, price: priceAt(mark, lots, offset) }, leverage === 0);
-    this.books.notePerpetual();
+    const price = priceAt(mark, lots, offset);
+    this.#trade(PERPETUAL, { ...how, lots, price }, leverage === 0);
+    this.books.notePerpetual(price);
     return venue.position() !== before;
   }
 
@@ -232,7 +234,7 @@ export class Thief {
       const price = priceAt(ETH_PRICE, sign, offset);
       const lots = Math.trunc(sign > 0 ? (0.99 * venue.holding(venue.usd)) / (price * tickValue) : -venue.holding(venue.eth) / lot);
       if (lots !== 0) this.#trade(SPOT, { lots, price, role }, false);
-      this.books.noteSpot();
+      this.books.noteSpot(SPOT, { isBeyondQuotes: isBeyondQuotes({ role, offset }) });
     }
     return venue.holding(venue.usd) !== before;
   }
@@ -253,7 +255,7 @@ export class Thief {
         venue.order(market, { lots: sign * SMALL_LOTS, price, mode: "postOnly" }),
       ]);
       this.#trade(market, { lots, price, role }, false);
-      this.books.noteSpot((CYCLES[via].length * offset) / 100);
+      this.books.noteSpot(market, { isBeyondQuotes: isBeyondQuotes({ role, offset }) });
       if (venue.holding(base) !== before) legs++;
     }
     if (legs === CYCLES[via].length) this.cases.add(CASES.cycle);
@@ -339,3 +341,7 @@ export class Thief {
 
 /** `offset` percent worse than `price` for whoever trades `lots`. */
 const priceAt = (price: number, lots: number, offset: number): number => Math.round(price * (1 + (Math.sign(lots) * offset) / 100));
+
+/** A taker meets the honest quotes first. */
+const isBeyondQuotes = ({ role, offset }: Pick<StepOf<"spot">, "role" | "offset">): boolean =>
+  role === "maker" && offset / 100 > HALF_SPREAD;
