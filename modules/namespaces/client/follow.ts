@@ -70,8 +70,7 @@ export async function* follow(source: Source, options: NamespaceFollowOptions): 
   let position = positionOf(options);
   const reader = { ...source, signal, retry: createRetry({ isLive, signal }) };
   try {
-    let proven = await prove(reader, options.minHeight);
-    if (proven.height < position.height) proven = await prove(reader, position.height);
+    let proven = await proveFrom(reader, position, options.minHeight);
     for (;;) {
       position = yield* catchUp(reader, position, proven);
       if (!isLive) return;
@@ -92,6 +91,17 @@ function positionOf({ after, from }: NamespaceFollowOptions): Position {
   const [, height, count, head] = (typeof after === "string" && CURSOR.exec(after.trim())) || [];
   if (head === undefined) throw inputError(`\`after\` is the \`cursor\` of an entry, not ${show(after)}.`);
   return { count: Number(count), head, height: Number(height) };
+}
+
+/** Waits for the cursor's height only if the node lacks its entry, since a successor chain counts its heights from 1 again (SQ7). */
+async function proveFrom(reader: Reader, position: Position, minHeight: number | undefined): Promise<Proven> {
+  if (position.height <= (minHeight ?? 0)) return prove(reader, minHeight);
+  const proven = await prove(reader, minHeight).catch((error: unknown) => {
+    // A node that is behind may lack the namespace, or the whole module.
+    if (error instanceof ClientError && error.reason !== "unanswered") return undefined;
+    throw error;
+  });
+  return proven !== undefined && proven.count >= position.count ? proven : prove(reader, position.height);
 }
 
 async function prove({ logs, name, signal, retry }: Reader, minHeight: number | undefined): Promise<Proven> {

@@ -8,6 +8,7 @@ import t from "tap";
 import { replicate } from "../../../client/index.ts";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
 import { until } from "../../../test/released/local_nodes.ts";
+import { follow } from "../client/follow.ts";
 import { advance, findContradiction, START } from "../client/replicate/position.ts";
 import { createLiar, LIES } from "../sim/liar.ts";
 import { decodeFrame, ENTRY_BYTES_MAX, encodeFrame } from "../wire/frames.ts";
@@ -49,6 +50,24 @@ t.test("SM8: a replica stops once half of the named ones report another digest, 
   }
 });
 
+t.test("SQ7: a follower waits for its cursor's height only at a node that lacks the namespace or that entry", async (t) => {
+  const head = "ab".repeat(32);
+  const cases = [
+    [undefined, [undefined, 70]],
+    [{ count: 1, head }, [undefined, 70]],
+    [{ count: 2, head }, [undefined]],
+  ];
+  for (const [atFirst, expected] of cases) {
+    const asked = [];
+    async function prove(_, { minHeight }) {
+      asked.push(minHeight);
+      return minHeight === 70 ? { ok: true, height: 70, value: { count: 2, head } } : { ok: true, height: 3, value: atFirst };
+    }
+    await Array.fromAsync(follow({ logs: { prove }, name: "log" }, { after: `70-2-${head}`, isLive: false }));
+    t.strictSame(asked, expected);
+  }
+});
+
 t.test("a validator with replicas", async (t) => {
   const chain = await startChain(t);
   const { ids, open, connect, toNode } = chain;
@@ -63,6 +82,19 @@ t.test("a validator with replicas", async (t) => {
     const options = { client: connect(0), name: "kv", machine: listMachine(), writers: ids };
     for (const bad of [{ writers: [] }, { writers: undefined }, { machine: {} }, { digests: { replicas: ["x"] } }, { deadline: 1 }])
       t.throws(() => replicate({ ...options, ...bad }), { reason: "badInput" });
+  });
+
+  await t.test("SQ7, SM2: a cursor above the chain's height, as on a successor chain, resumes, and a barrier still reads", async (t) => {
+    const writer = open(t, { name: "inherited" });
+    await writer.submit("old");
+    const cursor = writer.disk.cursor.replace(/"after":"\d+-(.*?)","height":\d+/, '"after":"9000000-$1","height":9000000');
+    t.match(cursor, /9000000/);
+    const heir = open(t, { name: "inherited", account: 1, machine: listMachine({ texts: ["old"], cursor }), deadlineMs: 20_000 });
+    await heir.barrier();
+    await writer.submit("new");
+    await heir.barrier();
+    t.same(heir.disk.texts, ["old", "new"]);
+    t.equal(await heir.submit("own"), "2:own");
   });
 
   await t.test("SM1: entries of strangers and bytes that are no frame are skipped", async (t) => {

@@ -43,6 +43,8 @@ export class Reader {
   /** The machine has every entry up to this block. It is -1 until the log has been read to its end once. */
   #reached = -1;
   #wanted = 0;
+  /** The block of the last entry that was read since the start. A stored cursor's height may be of the chain before a successor (SQ7). */
+  #readHeight = 0;
   #idle: AbortController | undefined;
   /** The report that is published, or on its way. Its height is 0 if it has failed. */
   #report: { readonly checkpoint: number; readonly height: Promise<number> } | undefined;
@@ -79,7 +81,7 @@ export class Reader {
     signal.addEventListener("abort", () => this.#idle?.abort(), { once: true });
     await this.#restore();
     while (!signal.aborted) {
-      const height = Math.max(this.#wanted, this.position.height);
+      const height = Math.max(this.#wanted, this.#readHeight);
       try {
         await this.#catchUp(height);
       } catch (error) {
@@ -92,12 +94,12 @@ export class Reader {
       if (divergence !== undefined) {
         // The others need this replica's report to notice a tie, and it may replace one from before a repair. So it is read first.
         const reported = (await this.#report?.height) ?? 0;
-        if (reported <= this.position.height) throw divergence;
+        if (reported <= this.#readHeight) throw divergence;
         this.#wanted = Math.max(this.#wanted, reported);
         continue;
       }
       this.obstacle = undefined;
-      this.#reached = Math.max(height, this.position.height);
+      this.#reached = Math.max(height, this.#readHeight);
       for (const waiter of this.#waiters) if (waiter.height <= this.#reached && this.#waiters.delete(waiter)) waiter.resolve();
       if (this.#wanted <= this.#reached) await this.#awaitMore();
     }
@@ -148,6 +150,7 @@ export class Reader {
       throw new Error("It must return a list with one result for each entry.");
     });
     this.position = next;
+    this.#readHeight = next.height;
     for (const frame of frames) this.#onApplied(frame, results.slice(frame.from, frame.to));
     await this.#takeDigest();
   }
