@@ -41,11 +41,13 @@ export async function readRoleHolders(choice: NodeChoice): Promise<RoleHolders> 
     .map(({ issuer }) => issuer);
   const holders = new Set<unknown>([...[...byName.values()].flat(), feeAccount, ...issuers, ...parametersOf(chain)]);
   const founders = foundersOf(genesis);
+  const isRoleName = (name: string): boolean =>
+    (name === "venue" && feeAccount !== undefined) ||
+    (name === "issuer" && issuers.length > 0) ||
+    (byName.get(name.replace(/^independent-(?=witness)|-\d+$/g, "")) ?? []).length > 0;
   return {
     holdsRole: (account) => holders.has(account),
-    lacksRole: ({ name, account }) =>
-      !holders.has(account) &&
-      (founders.includes(account) || (byName.get(name.replace(/^independent-(?=witness)|-\d+$/g, "")) ?? []).length > 0),
+    lacksRole: ({ name, account }) => !holders.has(account) && (founders.includes(account) || isRoleName(name)),
   };
 }
 

@@ -244,3 +244,12 @@ t.test("VF34, VF35: a replaced reporter and a former signer get no money, and th
   t.strictSame(await toppedUp(2_000), kept);
   t.strictSame(await toppedUp(3_000, "--venue", file), [...kept, "heir", "fifth"].sort());
 });
+
+t.test("VF35: a fee account and an issuer that the genesis does not name get no money once they are replaced", async (t) => {
+  const [feeAccount, issuer] = [8, 9].map((index) => testnetAccount(index).id);
+  const names = at("net", "venue-accounts.json");
+  writeFileSync(names, readFileSync(names, "utf8").replace(ids.get("venue"), feeAccount).replace(ids.get("issuer"), issuer));
+  const { stderr } = await run("account", "roles", at("net"), "--top-up", "--only", "venue,issuer", ...keyOf("issuer"));
+  t.match(stderr, /get nothing: (issuer, venue|venue, issuer)\./);
+  for (const account of [feeAccount, issuer]) t.equal((await client.balance({ account })).units, 0n);
+});

@@ -162,6 +162,8 @@ t.test("MM4, MM5, FM1: it waits for its capital, quotes, and survives the loss o
     .text.replaceAll(" net", ` ${folder}`)
     .replaceAll("npx sealstone ", "")
     .split("\n");
+  // The testnet has another fee account, so no top-up has paid this one (VF35).
+  await venue.sealstone(`pay 100 USD --to ${accountOf("venue")} --open --from 1`);
   await t.rejects(
     venue.sealstone(pay.replace("treasury.seed", write("poor.seed", idOf("venue")))),
     /lack 3600 USD, and you have 100 USD; nothing/,
