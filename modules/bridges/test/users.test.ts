@@ -94,6 +94,12 @@ t.test("BR47: nothing is sent over a bridge with a false checkpoint, or that can
   await refused(ann.bridges.connect(NAME, createClient({ url: urls[1], bls })).send({ ...payment, to: "cd".repeat(32) }), "payeeNotFound");
 });
 
+t.test("BR46: `bridge open --peer-chain` opens no bridge to another chain", async (t) => {
+  const run = (line) => runSealstone("bridge", ...line.split(" "), "--node", urls[0], "--json");
+  t.match(await run(`open pinned --from 0 --peer ${urls[1]} --peer-chain ${"11".repeat(32)}`), { code: 1, stderr: /otherChain/ });
+  t.notMatch(JSON.stringify((await run("show")).json), /pinned/);
+});
+
 t.test("BR48: a node that shows another packet's ticket gets no result believed", async (t) => {
   const earlier = await bridge.send({ amount: "1 USD", to: bob.account, validMs: 1 });
   const lying = (url, init) => fetch(String(url).replace(/transaction=\w+/, `transaction=${earlier.hash}`), init);

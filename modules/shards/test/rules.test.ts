@@ -189,6 +189,16 @@ t.test("SH5, SH9: a move keeps priority and volumes, and ends an order whose id 
   );
 });
 
+t.test("SH5: a cancel finds its order in the block of a move, and in the next", async (t) => {
+  const fixture = openSplit();
+  const cancel = (id) => [["ann", market.cancelOrder({ market: 2, id })]];
+  fixture.must(["ann", sell(2, 1), sell(2, 2)]);
+  t.strictSame(fixture.moveNow(2, 1, cancel(1)), [["ok"]]);
+  t.match(fixture.moves, [{ name: "moved" }]);
+  t.strictSame(fixture.block(cancel(2)), [["ok"]]);
+  t.match(fixture.query("placement").markets[1], { market: 2, shard: 1, orders: 0 });
+});
+
 t.test("SH5: who may move and when, and a move that does not fit is dropped", async (t) => {
   const fixture = openFixture({ moveOrdersMax: 2, limits: { ordersCrowded: 7 } });
   t.strictSame(fixture.run("ann", move(1, 1)), ["notPlanner"]);

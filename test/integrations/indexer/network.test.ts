@@ -12,6 +12,7 @@ import { follow } from "../../../integrations/indexer/follow.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { createNativeClient } from "../../support/native_client.ts";
+import { runSealstone } from "../../support/run_sealstone.ts";
 import { rowsOf } from "./served_chain.ts";
 
 t.setTimeout(600_000);
@@ -22,7 +23,8 @@ t.test("IX1, IX3: sealed payments on a chain with members, before and after a re
   t.teardown(() => net.stop());
   const rpc = createRpc({ baseUrl: net.urls[0], deadlineMs: 60_000 });
   const { genesis, chainId } = (await rpc.genesis()).value;
-  const database = openSqlite(":memory:", "write");
+  const file = join(folder, "index.sqlite");
+  const database = openSqlite(file, "write");
   const options = { rpc, database, chain: { genesis, chainId, modules: MODULES, switches: {} }, signal: new AbortController().signal };
   const client = createNativeClient({ url: net.urls, account: testnetAccount(1) });
   const paid = [];
@@ -35,6 +37,12 @@ t.test("IX1, IX3: sealed payments on a chain with members, before and after a re
   t.same(await rowsOf(database, payments, [client.account]), paid);
   const light = createLightClient({ rpc, chainId, checkpoint: "genesis" });
   t.same((await check({ ...options, proveHeader: async (height) => (await light.block(height)).header })).differences, []);
+  await t.test("`index check` exits with 129 once a balance differs", async (t) => {
+    const exitCode = async () => (await runSealstone("index", "check", "--sqlite", file, "--node", net.urls[0], "--json")).code;
+    t.equal(await exitCode(), 0);
+    await rowsOf(database, "UPDATE balances SET balance = '1' WHERE account = $1 RETURNING account", [client.account]);
+    t.equal(await exitCode(), 129);
+  });
 });
 
 t.test("TN13: each engine runs it with pg, and keeps its URL among the secrets", { timeout: 200_000 }, async (t) => {
