@@ -15,6 +15,6 @@ byzantine:
   - { validator: 2, strategy: bundleCopying, chance: 0.5 }
   - { validator: 2, strategy: colludingLane, chance: 0.8 }
   - { validator: 2, strategy: unbidBundle, chance: 0.3 }
-  - { validator: 2, strategy: swappedTail, chance: 0.3 }
+  - { validator: 2, strategy: swappedTail, chance: 0.6 }
 phases: { faultsMs: 8s }
 expect: pass
