@@ -182,6 +182,9 @@ t.test("RV2: a node below the latest revision says what stays open, and how to r
     Object.values(CHANGES).filter(({ without }) => line.includes(without)),
     Object.values(CHANGES).filter((change) => change.revision > 1 && change.modules.includes("kernel")),
   );
+  const { length } = Object.values(CHANGES).filter(({ modules }) => modules.includes("kernel"));
+  const counted = new RegExp(`revision 0 of the rules.* ${length} known problems\\. See "Chains at revision 0".*upgrade plan revision$`);
+  t.match(await linesOf("ledger", 0), [counted], "too many to name");
   t.match(await linesOf("null", 0), [/the latest is \d\. Only a new chain can raise it/]);
   t.strictSame(await linesOf("ledger", LATEST_REVISION), []);
   const own = implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({}));
