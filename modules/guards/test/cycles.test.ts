@@ -182,6 +182,23 @@ t.test("X547: a moved reference does not raise the default limit", async (t) => 
   t.equal(Math.round(venue.query(guards, "status", ID).counts[0].limit / DOLLAR), 9_624, "the owner's 16 ETH count at the best ask");
 });
 
+t.test("X547: a moved reference raises no limit in another market while the honest maker replaces its quotes", async (t) => {
+  raiseReference(venue, 30);
+  const { lot, tickValue } = venue.spotTerms(BTC_USD);
+  const bitcoins = () => venue.holding(venue.btc) / lot;
+  for (let block = 0; block < 40; block++) {
+    const [lots, price] =
+      bitcoins() > 0 ? [-bitcoins(), 55_000] : [Math.floor((0.99 * venue.holding(venue.usd)) / (65_000 * tickValue)), 65_000];
+    venue.must(
+      venue.quoting(SPOT),
+      ["owner", venue.order(BTC_USD, { lots, price, mode: "postOnly" })],
+      ["friend", venue.order(BTC_USD, { lots: -lots, price, mode: "immediateOrCancel" })],
+    );
+  }
+  const lost = 48_000 - (venue.holding(venue.usd) + bitcoins() * SPOT_PRICES[BTC_USD] * tickValue) / DOLLAR;
+  t.ok(lost > 3_000 && lost < 9_600, `${lost} of 96,000 USD are lost`);
+});
+
 t.test("X547: a gain against a moved reference hides no sale below the honest bid", async (t) => {
   const sold = onBoth((chain) => {
     const reference = raiseReference(chain, 19);

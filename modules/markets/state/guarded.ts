@@ -53,7 +53,7 @@ function endPausedOrders({ orders }: MarketsState, subaccount: number): void {
 }
 
 /** At most GRAINS_MAX. */
-function spotWorthOf({ holdings, markets, book, changes }: MarketsState, subaccount: number, quote: number): number {
+function spotWorthOf({ holdings, markets, book, previousAsks, changes }: MarketsState, subaccount: number, quote: number): number {
   const held = new Map<number, number>();
   for (let slot = holdings.firstOf(subaccount); slot !== 0; slot = holdings.next(slot))
     held.set(holdings.records.get(slot, HOLDING.asset), holdings.free(slot) + holdings.reserved(slot));
@@ -65,7 +65,8 @@ function spotWorthOf({ holdings, markets, book, changes }: MarketsState, subacco
     if (mean === 0 || markets.get(market, MARKET.isClosed) !== 0 || markets.get(market, MARKET.quote) !== quote) continue;
     const lots = Math.floor((held.get(base) ?? 0) / markets.getInteger(market, MARKET.lot));
     // Two accounts can raise the mean past honest quotes, and with it a loss limit (X547).
-    const price = changes.crossingMakersCount ? Math.min(mean, book.best(market, true) || mean) : mean;
+    const ask = previousAsks.get(market) || book.best(market, true);
+    const price = changes.crossingMakersCount ? Math.min(mean, ask || mean) : mean;
     worth = Math.min(GRAINS_MAX, worth + lots * price * markets.getInteger(market, MARKET.tickValue));
     held.delete(base);
   }

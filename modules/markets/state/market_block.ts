@@ -165,6 +165,7 @@ export class MarketBlock {
   /** Returns the events of the block that has just finished (X58). */
   takeEvents(): Uint8Array {
     this.#state.isMatching = false;
+    this.#state.previousAsks.clear();
     return this.#log.take();
   }
 
@@ -319,6 +320,7 @@ export class MarketBlock {
       changes.previousBid = this.book.best(market, false);
       changes.previousAsk = this.book.best(market, true);
       changes.previousMidpoint = midpointOf(this.book, market);
+      this.#state.previousAsks.set(market, changes.previousAsk);
     }
     return changes;
   }

@@ -85,6 +85,9 @@ export class MarketsState {
   version: number;
   /** True from the first market's step to the end of the block. */
   isMatching = false;
+  /** While `isMatching`, the best ask before the block of each market that it has changed. The book lacks a maker's replaced quotes
+   *  until their own market's step (X547). */
+  readonly previousAsks = new Map<number, number>();
   /** X254: whether this block is the first after a halt of the chain. */
   isAfterHalt = false;
   /** X64: true while the governor runs an operation of the venue. */
