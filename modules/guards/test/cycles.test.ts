@@ -199,6 +199,18 @@ t.test("X547: a moved reference raises no limit in another market while the hone
   t.ok(lost > 3_000 && lost < 9_600, `${lost} of 96,000 USD are lost`);
 });
 
+t.test("X547: a small ask below the bids of an auction lowers nobody's limit", async (t) => {
+  trade(SPOT, 15_500, 1);
+  venue.advance(40);
+  for (let block = 0; block < 10; block++)
+    venue.must(["friend", cancelAll(SPOT), venue.order(SPOT, { lots: -1_000, price: 1, mode: "limit" })]);
+  venue.must(["owner", venue.order(SPOT, { lots: -30_000, price: 285_000, mode: "limit" })]);
+  const { limit } = venue.query(guards, "status", ID).counts[0];
+  passMinute(venue);
+  venue.advance(1);
+  t.strictSame([Math.round(limit / DOLLAR), venue.holding(venue.eth) / venue.spotTerms().lot], [9_553, 1_500]);
+});
+
 t.test("X547: a gain against a moved reference hides no sale below the honest bid", async (t) => {
   const sold = onBoth((chain) => {
     const reference = raiseReference(chain, 19);

@@ -6,6 +6,7 @@ import { interruptExposure } from "./exposure.ts";
 import { LISTENER } from "./listener.ts";
 import { HOLDING, MARKET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { uncrossedAskOf } from "./midpoint.ts";
 import { type FillListener, type Guarding, ORDER_FLAGS } from "./service.ts";
 
 /** The flags of the orders that a paused subaccount keeps. */
@@ -65,7 +66,7 @@ function spotWorthOf({ holdings, markets, book, previousAsks, changes }: Markets
     if (mean === 0 || markets.get(market, MARKET.isClosed) !== 0 || markets.get(market, MARKET.quote) !== quote) continue;
     const lots = Math.floor((held.get(base) ?? 0) / markets.getInteger(market, MARKET.lot));
     // Two accounts can raise the mean past honest quotes, and with it a loss limit (X547).
-    const ask = previousAsks.get(market) || book.best(market, true);
+    const ask = previousAsks.get(market) ?? uncrossedAskOf(book, market);
     const price = changes.crossingMakersCount ? Math.min(mean, ask || mean) : mean;
     worth = Math.min(GRAINS_MAX, worth + lots * price * markets.getInteger(market, MARKET.tickValue));
     held.delete(base);

@@ -78,6 +78,6 @@ export interface Guarding {
   interruptExposure(subaccount: number, timeMs: number): void;
   sealedTillMsOf(subaccount: number): number;
   /** Its money in a quote asset, and its other holdings at the last mean price of their first traded market in that asset (X54).
-   *  From `crossingMakersCount` on, that price is at most the best ask before the block (X547). */
+   *  From `crossingMakersCount` on, that price is at most the higher of the previous ask and bid (X547). */
   spotWorthOf(subaccount: number, asset: number): number;
 }

@@ -24,7 +24,7 @@ import { isInAuction } from "./market_mode.ts";
 import { MarketRunner } from "./market_runner.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { ALL_ORDERS } from "./mass_cancels.ts";
-import { midpointOf } from "./midpoint.ts";
+import { midpointOf, uncrossedAskOf } from "./midpoint.ts";
 import type { OrderBook } from "./order_book.ts";
 import { noteReplaced } from "./replacements.ts";
 import type { NewOrders } from "./trading.ts";
@@ -320,7 +320,7 @@ export class MarketBlock {
       changes.previousBid = this.book.best(market, false);
       changes.previousAsk = this.book.best(market, true);
       changes.previousMidpoint = midpointOf(this.book, market);
-      this.#state.previousAsks.set(market, changes.previousAsk);
+      this.#state.previousAsks.set(market, uncrossedAskOf(this.book, market));
     }
     return changes;
   }

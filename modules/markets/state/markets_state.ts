@@ -85,7 +85,7 @@ export class MarketsState {
   version: number;
   /** True from the first market's step to the end of the block. */
   isMatching = false;
-  /** While `isMatching`, the best ask before the block of each market that it has changed. The book lacks a maker's replaced quotes
+  /** While `isMatching`, `uncrossedAskOf` before the block for each market that it has changed. The book lacks a maker's replaced quotes
    *  until their own market's step (X547). */
   readonly previousAsks = new Map<number, number>();
   /** X254: whether this block is the first after a halt of the chain. */
