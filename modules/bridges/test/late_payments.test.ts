@@ -12,8 +12,10 @@ t.test("BR63: readDrainedBooks: an imbalance counts only if it stays, and packet
   t.match(await readDrainedBooks({ drain: async () => false, findError: async () => undefined }), { isDrained: false });
 });
 
-t.test("BR64: lossMaxOf: a forgery that is repeated in a later block meets a refilled bucket, and one block pays one bucket", async (t) => {
-  t.equal(lossMaxOf(400n, []), 400n);
-  t.equal(lossMaxOf(400n, [{ height: 7 }, { height: 7 }]), 400n);
-  t.equal(lossMaxOf(400n, [{ height: 7 }, { height: 7 }, { height: 19 }]), 800n);
+t.test("BR64: lossMaxOf: a forgery that is repeated later meets only what the bucket has refilled since", async (t) => {
+  const route = { size: 400n, ratePerSecond: 10n };
+  const at = (...times: number[]) => times.map((timeMs) => ({ timeMs, fields: { amount: 3n } }));
+  t.equal(lossMaxOf(route, [], at(0)), 400n);
+  t.equal(lossMaxOf(route, at(7_000, 7_000), at(7_000)), 400n, "one block pays one bucket");
+  t.equal(lossMaxOf(route, at(7_900, 7_900, 19_100), at(7_000, 8_000, 20_000)), 400n + 12n * 10n + 3n);
 });

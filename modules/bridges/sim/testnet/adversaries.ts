@@ -9,7 +9,7 @@ import type { AcrossFinding } from "../../../../testnet/scenarios/across.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { readRecord } from "../../client/end.ts";
 import { type Evidence, evidenceCodec } from "../../wire/evidence.ts";
-import type { Packet } from "../../wire/packet.ts";
+import { isDelivery, type Packet } from "../../wire/packet.ts";
 import { VALID_MS_DEFAULT } from "../../wire/terms.ts";
 import { AMOUNT_MAX, PARAMETERS } from "../cast.ts";
 import { fetchRelay, forgeRelay, type Lie, liesOf, type TrueRelay } from "./false_relays.ts";
@@ -108,20 +108,32 @@ export async function steal({ link, route, thief, files, withinMs, withoutRelaye
   if (claims.length > 0) await senders[0].send(thief, claims);
   const loss = (await balancesOf(link, route, account))[0] - before;
   const payouts = (await eventsSince(ends[0].raw.events.received, 0)).filter(({ fields }) => fields.to === account);
+  const deliveries = (await eventsSince(ends[0].raw.events.settled, 0)).filter(({ fields }) => isDelivery(fields.result));
   const results = payouts.map(({ fields }) => fields.result);
   const counts = [...new Set(results)].map((name) => `${results.filter((each) => each === name).length} ${name}`);
   const text = `${wanted} were forged (${counts.join(", ")}), and the thief got ${loss}; the bucket holds ${route.size}`;
   const findings = [
-    ...(loss > lossMaxOf(route.size, payouts) ? [unsafe(`The loss exceeds the bucket: ${text}.`)] : []),
+    ...(loss > lossMaxOf(route, payouts, deliveries) ? [unsafe(`The loss exceeds the bucket: ${text}.`)] : []),
     ...(results.includes("claim") ? [] : [unfinished(`No forged payout reached the rate limit: ${text}.`)]),
     ...(isFrozen ? [] : [unfinished("No relayer froze the bridge after the fork.")]),
   ];
   return { text, findings, tested: { ...FORK, count: results.length } };
 }
 
-/** One bucket for each block with a forged payout. The thief forges again if its result is late, and the bucket refills meanwhile. */
-export const lossMaxOf = (bucket: bigint, payouts: readonly { readonly height: number }[]): bigint =>
-  bucket * BigInt(Math.max(1, new Set(payouts.map(({ height }) => height)).size));
+interface Move {
+  readonly timeMs: number;
+  readonly fields: { readonly amount: bigint };
+}
+
+/** The thief forges again if its result is late, and the bucket refills meanwhile. So from its first payout to its last it may get
+ *  size + ratePerSecond × seconds + the deliveries to the peer in that time. Both lists are in the order of time. */
+export function lossMaxOf({ size, ratePerSecond }: Route, payouts: readonly Move[], deliveries: readonly Move[]): bigint {
+  const [firstMs, lastMs] = [payouts[0]?.timeMs ?? 0, payouts.at(-1)?.timeMs ?? 0];
+  if (firstMs === lastMs) return size;
+  const seconds = Math.floor(lastMs / 1_000) - Math.floor(firstMs / 1_000);
+  const between = deliveries.filter(({ timeMs }) => timeMs >= firstMs && timeMs <= lastMs);
+  return between.reduce((sum, { fields }) => sum + fields.amount, size + ratePerSecond * BigInt(seconds));
+}
 
 const noTheft = (incomplete: string): Outcome => ({ text: "no theft", findings: [], tested: { ...FORK, count: 0, incomplete } });
 
