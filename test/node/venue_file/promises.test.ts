@@ -170,7 +170,7 @@ t.test("AK1: every role stays with its account after a change of keys, and the o
   }
 });
 
-t.test("X331: a stolen issuer is replaced without its key, whatever it has done to the totals", async (t) => {
+t.test("X331: a stolen issuer is replaced without its key, whatever the totals, and the successor issues what is left", async (t) => {
   const HALF = 2n ** 127n;
   const pay = (to, asset, amount) => [transfer({ to: idOf(to), asset, amount })];
   const hold = (to, asset, amount) => [pend({ to: idOf(to), asset, amount, timeToLiveMs: 30 * DAY_MS })];
@@ -206,6 +206,7 @@ t.test("X331: a stolen issuer is replaced without its key, whatever it has done 
         together(),
       ];
       t.same(outcome, [isReplaced, !isReplaced, isReplaced, before], name);
+      if (isReplaced) t.equal(venue.send("ann", pay("maker", asset, 10n ** 30n)), name === "wholeRange" ? "debitsOverflow" : "ok", name);
     }
   }
 });
@@ -346,7 +347,8 @@ t.test("VM7: a call that names its fuel is not simulated", async (t) => {
 });
 
 t.test("VM4: a runtime with too little stack stops before any program runs", { skip: "Deno" in globalThis && "Node's flag" }, async (t) => {
-  const script = `(await import("${new URL("../../../modules/programs/vm/stack_room.ts", import.meta.url)}")).checkStackRoom()`;
+  const support = new URL("../../support/example_venue.ts", import.meta.url);
+  const script = `await (await import("${support}")).openExampleVenue({ people: [], modules: ["programs"] })`;
   const { status, stderr } = spawnSync(process.execPath, ["--stack-size=150", "--input-type=module", "-e", script], { encoding: "utf8" });
   t.match([status, stderr], [1, /the stack has room for programs/]);
 });
