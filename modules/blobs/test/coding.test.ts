@@ -76,6 +76,15 @@ t.test("DA6: each part of a proven run is proven, and no changed byte is", async
   t.equal(provenTreeOf({ ...blob, pieces: 1_709 }, whole.slice({ start: 1_709, count: 1 })), undefined);
 });
 
+t.test("DA5: with any number of chunks, a blob that cannot be rebuilt passes at most once in 2^30 calls", async (t) => {
+  const counts = Array.from({ length: CHUNKS_MAX - 1_024 }, (_, index) => 1_025 + index);
+  // Any 1,024 chunks rebuild the blob, so at most 1,023 are served.
+  t.same(
+    counts.filter((count) => (1_023 / count) ** sampleCountOf(count) > 2 ** -30),
+    [],
+  );
+});
+
 t.test("DA5: 30 samples of a MiB take under 45 kB, and a chunk counts at its own index only", async (t) => {
   t.same([2_048, 1_536, 3_072].map(sampleCountOf), [30, 52, 19]);
   const whole = wholeTreeOf({ size: 2 ** 20, pieces: 2_048 }, new Uint8Array(2 ** 21).fill(1));

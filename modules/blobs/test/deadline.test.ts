@@ -17,11 +17,11 @@ import { blobSigningBytes, encodeCertificate } from "../wire/announcement.ts";
 const [CERTIFY_MS, KEEP_MS, HOUR_MS] = [10_000, 10_000, 3_600_000];
 const FOUR = validatorSetContext({ epoch: 0, validators: validatorsOf([0, 1, 2, 3]) });
 
-function open({ handlers = state, version = blobs.version } = {}) {
+function open({ handlers = state, version = blobs.version, feePerKib = 0n } = {}) {
   const create = (context) => handlers.create({ ...context, validators: () => FOUR, isVerified: () => true });
   const chain = openModuleChain([
     { state: namespacesState, parameters: { deposit: 0n } },
-    { state: { ...handlers, create }, version, parameters: { feePerKib: 0n, certifyMs: CERTIFY_MS, keepMs: KEEP_MS } },
+    { state: { ...handlers, create }, version, parameters: { feePerKib, certifyMs: CERTIFY_MS, keepMs: KEEP_MS } },
   ]);
   const alice = chain.as("alice");
   chain.send("alice", slotsOf(namespaces, "open", { name: "a", writer: ANYBODY }));
@@ -66,6 +66,12 @@ t.test("DA3, DA14: a certificate counts until 1 ms before the validators may del
       ["tooLate", true],
     ]);
   }
+});
+
+t.test("DA2: the fee of a blob without a certificate is lost", async (t) => {
+  const { chain, announce, secondsKept } = open({ feePerKib: 10n });
+  const before = chain.balanceOf("alice");
+  t.same([announce(), secondsKept().length, before - chain.balanceOf("alice")], ["ok", 1, 64n * 10n]);
 });
 
 t.test("DA14: each halt counts as 2 s for the blobs from before it, and the model has the same root", async (t) => {

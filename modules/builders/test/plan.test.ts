@@ -9,7 +9,7 @@ import { ModuleFixture, publicKeyOf, validatorsOf } from "../../../test/ledger/m
 import { STATES } from "../../../test/support/modules.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";
 import { builders } from "../api.ts";
-import { BOND_MIN, builtBy, register } from "./builder_fixture.ts";
+import { BOND_MIN, builtBy, register, unbond, withdraw } from "./builder_fixture.ts";
 
 const PLANNED = plannedModuleOf(builders, { bondMin: BOND_MIN });
 const balanceOf = (ledger, validator: number) =>
@@ -36,6 +36,21 @@ t.test(
     t.same([next.takesBids, balanceOf(next, 5)], [true, 0n]);
   },
 );
+
+t.test("E16: a successor chain keeps a builder's bond and the rest of its suspension, and starts its unbonding again", async (t) => {
+  const { parameters } = testGenesis({ rules: 2, builderBondMin: BOND_MIN });
+  const old = new ModuleFixture({ genesis: { parameters } });
+  old.send([register({ amount: 5_000n }), unbond]);
+  for (let count = 0; count < 3; count++) old.ledger.execute(old.block([], { built: builtBy(ALICE, { failed: true }) }));
+  old.advanceTo(old.ledger.height + 100);
+  const snapshot = old.ledger.snapshot();
+  const origin = { chainId: old.chainId, height: snapshot.height, stateRoot: snapshot.root };
+  const next = new ModuleFixture({ genesis: { parameters, balances: [], origin }, ledger: { readInheritance: () => snapshot } });
+  t.hasStrict(next.ledger.query("bidder", ALICE), { bond: 5_000n, boxedUntil: 256 - 100 });
+  next.nextNonce(ALICE);
+  next.advanceTo(1_023);
+  t.same([next.resultOf([withdraw]), next.resultOf([withdraw])], ["bondLocked", "ok"]);
+});
 
 t.test("UP9: no plan changes the minimum bond of a chain that has builders", async (t) => {
   const fixture = new ModuleFixture({ genesis: { parameters: testGenesis({ rules: 2, builderBondMin: 5n }).parameters } });

@@ -59,6 +59,18 @@ t.test("E14: what is unbonded is paid evidenceMs after the last seat that rests 
   );
 });
 
+t.test("E14: another unbond restarts the wait for all that is unbonding", async (t) => {
+  const chain = new MemberChain({ bondMin });
+  chain.ask(1, bond(2n));
+  chain.ask(1, unbond(1n));
+  chain.ask(1, unbond(1n), { afterMs: FIGURES.evidenceMs - 10 });
+  const balances = [FIGURES.evidenceMs - 1, 1].map((afterMs) => {
+    chain.block([], { afterMs });
+    return chain.ledger.query("feeBalance", idOf(1));
+  });
+  t.same(balances, [FUNDS - bondMin - 2n, FUNDS - bondMin]);
+});
+
 t.test("E14: a seat in the set that waits holds the bond too; who has left gets all back and is forgotten", async (t) => {
   const chain = new MemberChain({ bondMin });
   chain.askWithKey("register", { owner: 6, key: 6 });

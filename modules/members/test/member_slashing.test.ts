@@ -76,6 +76,20 @@ t.test(
   },
 );
 
+t.test("E21: evidence counts for 4,096 epochs, if those pass sooner than evidenceMs", async (t) => {
+  const chain = new MemberChain();
+  const [first, second] = [chain.treason(2), chain.treason(3)];
+  const seated = [1, 2, 3, 4, 5];
+  chain.block([], { seated });
+  // Copies of one set stand for the epochs in between, which would take many seconds to execute.
+  const table = chain.ledger.query("candidates");
+  const [own, present] = table.sets;
+  table.sets = [own, ...new Array(4_094).fill({ ...own, hash: idOf(9) }), present];
+  t.equal(chain.report(1, first), "ok");
+  chain.block([], { seated });
+  t.equal(chain.report(1, second), "reportVoid");
+});
+
 t.test("E22: neither other keys nor another member for the same keys escape; an heir of the name is not punished", async (t) => {
   const chain = new MemberChain();
   const [ofSecond, ofThird] = [chain.treason(2), chain.treason(3)];

@@ -132,9 +132,9 @@ t.test("RS14: a handover needs the holder's key and a standby in step, and ends 
   const ask = (node: number) => signer.send({ type: "handover" }, node, 9);
   t.match(ask(0), [{ outcome: "noStandby" }]);
   signer.report(0, { finalHeight: 500 });
-  signer.report(1, { finalHeight: 400 });
+  signer.report(1, { finalHeight: 500 - 65 });
   t.match([...ask(1), ...ask(0)], [{ outcome: "notHolder" }, { outcome: "standbyBehind" }]);
-  signer.report(1, { finalHeight: 490 });
+  signer.report(1, { finalHeight: 500 - 64 });
   t.same(ask(0), [{ type: "releaseAsked", lease: 1 }]);
   t.match(signer.send({ type: "release", lease: 1 }), [{ grant: { lease: 2 } }, { outcome: "done" }]);
   signer.report(0, { finalHeight: 490 });
