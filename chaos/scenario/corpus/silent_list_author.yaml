@@ -9,7 +9,8 @@ validators: 4
 protocol: { deltaMsMax: 10000 }
 topology: { type: uniform, delayMs: [1, 2] }
 sealing: { perSecond: 7, mix: { valid: 1 } }
-workload: { clients: 4, perSecond: 1, mix: { transfer: 1 } }
+# No open transactions: the fault below leaves them no way but through validator 3, so their latency would measure the fault.
+workload: { clients: 4, perSecond: 0, mix: { transfer: 1 } }
 # Honest leaders must fetch each other's transactions too, so a load that two cores can bear is enough.
 faults:
   - { type: drop, from: [0, 1, 2], to: [0, 1, 2], chance: 100%, kinds: [transactions], at: 2s }
