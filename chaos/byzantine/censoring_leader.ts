@@ -40,12 +40,12 @@ export function createCensoringLeader(): Strategy {
     const [first, ...others] = lane;
     const spoils = [
       { proposal: withLane(proposal, lane, lists.slice(1)), what: "too few lists" },
-      { proposal: withLane(proposal, [], lists.map(emptied)), what: "lists that it emptied" },
       { proposal: withLane(proposal, [], []), what: "no lists" },
       { proposal: withKeyId(withLane(proposal, [], []), ZERO_HASH as string as KeyId), what: "a block that knows no key" },
     ];
     if (before.length > 0) spoils.push({ proposal: withLane(proposal, [], before), what: "lists of an earlier view" });
     if (first !== undefined) {
+      spoils.push({ proposal: withLane(proposal, [], lists.map(emptied)), what: "lists that it emptied" });
       const dropped = stream.pick(lane);
       const kept = lane.filter((id) => id !== dropped);
       spoils.push({ proposal: withLane(proposal, kept, lists), what: "a lane without one of its transactions" });

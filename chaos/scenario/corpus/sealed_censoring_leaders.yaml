@@ -1,4 +1,4 @@
-# A leader proposes sealed lanes that do not follow from its inclusion lists, in every way in turn.
+# A leader proposes sealed lanes that do not follow from its inclusion lists, in every way in turn. It needs over eight turns for that.
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: sealed_censoring_leaders
@@ -9,6 +9,6 @@ protocol: { deltaMsMin: 50, deltaMsMax: 100, proposeDelayMs: 5 }
 sealing: { keygenWindowMs: 300, perSecond: 60, mix: { valid: 1 } }
 workload: { clients: 1, perSecond: 2 }
 byzantine:
-  - { validator: 1, strategy: censoringLeader, chance: 0.6 }
-phases: { faultsMs: 3s }
+  - { validator: 1, strategy: censoringLeader, chance: 0.8 }
+phases: { faultsMs: 6s }
 expect: pass
