@@ -38,28 +38,26 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
       const error = await call.catch((thrown) => thrown);
       t.ok(error.constructor === ccxt[name] && message.test(error.message), `${name} ${message}`, { got: String(error.stack ?? error.id) });
     };
-  const parts = {
-    "markets and currencies need no key": checkMarkets,
-    "spot orders, trades and balances": checkSpot,
-    "an edit is atomic, and keeps what it does not name": checkEdits,
-    "bad orders get CCXT's error classes, and place nothing": checkRefusals,
-    "X70: positions, reduce-only orders and triggers": checkPerpetuals,
-    "X10: an agent trades for the subaccount that it serves": checkAgent,
-    "CL23: an order without a result is open until its result is known": checkPending,
-    "a node that fails gives network errors": checkNetwork,
-    "X70: an edit keeps reduce-only after a restart, and the slippage of a trigger": checkKeptTerms,
-    "X71: a trigger that has fired and waits for an auction is not reported as gone": checkAuction,
-    "X105: options and dated futures are left out, with their orders and trades": checkSeries,
-    "CL40: paging by time finds every trade and order": checkPages,
-    "X70: a stop that has closed the position is closed, whatever is traded later": checkCutStop,
-    "OM9: triggers are found although the node's history lacks them": checkOlderNodes,
-    "OM9: createOrders, and the lists of past orders": checkOrderLists,
-    "funding rates and payments by hour": checkFunding,
-    "OM5: an edit that only lowers the amount keeps the place": checkShrinking,
-    "OM6: a stop-limit rests after a gap, under its id": checkStopLimit,
-    "X237: cancelAllOrdersAfter ends orders by the chain's time": checkTimer,
-  };
-  for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...fixture, fails: failing(t) }));
+  const run = (check) => (t: Test) => check(t, { ...fixture, fails: failing(t) });
+  await t.test("markets and currencies need no key", run(checkMarkets));
+  await t.test("spot orders, trades and balances", run(checkSpot));
+  await t.test("an edit is atomic, and keeps what it does not name", run(checkEdits));
+  await t.test("bad orders get CCXT's error classes, and place nothing", run(checkRefusals));
+  await t.test("X70: positions, reduce-only orders and triggers", run(checkPerpetuals));
+  await t.test("X10: an agent trades for the subaccount that it serves", run(checkAgent));
+  await t.test("CL23: an order without a result is open until its result is known", run(checkPending));
+  await t.test("a node that fails gives network errors", run(checkNetwork));
+  await t.test("X70: an edit keeps reduce-only after a restart, and the slippage of a trigger", run(checkKeptTerms));
+  await t.test("X71: a trigger that has fired and waits for an auction is not reported as gone", run(checkAuction));
+  await t.test("X105: options and dated futures are left out, with their orders and trades", run(checkSeries));
+  await t.test("CL40: paging by time finds every trade and order", run(checkPages));
+  await t.test("X70: a stop that has closed the position is closed, whatever is traded later", run(checkCutStop));
+  await t.test("OM9: triggers are found although the node's history lacks them", run(checkOlderNodes));
+  await t.test("OM9: createOrders, and the lists of past orders", run(checkOrderLists));
+  await t.test("funding rates and payments by hour", run(checkFunding));
+  await t.test("OM5: an edit that only lowers the amount keeps the place", run(checkShrinking));
+  await t.test("OM6: a stop-limit rests after a gap, under its id", run(checkStopLimit));
+  await t.test("X237: cancelAllOrdersAfter ends orders by the chain's time", run(checkTimer));
   await t.test("all these responses pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {
     const [, , , order] = answers.find(([kind]) => kind === "order");
     await fixture.bot.createOrders([{ symbol: SPOT, type: "limit", side: "buy", amount: 1, price: 90 }]);
