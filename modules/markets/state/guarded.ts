@@ -6,8 +6,8 @@ import { interruptExposure } from "./exposure.ts";
 import { LISTENER } from "./listener.ts";
 import { HOLDING, MARKET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
-import { uncrossedAskOf } from "./midpoint.ts";
 import { type FillListener, type Guarding, ORDER_FLAGS } from "./service.ts";
+import { uncrossedAskOf } from "./uncrossed_ask.ts";
 
 /** The flags of the orders that a paused subaccount keeps. */
 export const SURVIVES_PAUSE = ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced;

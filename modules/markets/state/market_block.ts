@@ -24,10 +24,11 @@ import { isInAuction } from "./market_mode.ts";
 import { MarketRunner } from "./market_runner.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { ALL_ORDERS } from "./mass_cancels.ts";
-import { midpointOf, uncrossedAskOf } from "./midpoint.ts";
+import { midpointOf } from "./midpoint.ts";
 import type { OrderBook } from "./order_book.ts";
 import { noteReplaced } from "./replacements.ts";
 import type { NewOrders } from "./trading.ts";
+import { uncrossedAskOf } from "./uncrossed_ask.ts";
 
 /** The first word of a record that a table keeps in its `before` copy. */
 const BEFORE_FROM = RECORD_WORDS - BEFORE_WORDS;

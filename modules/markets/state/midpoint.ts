@@ -58,12 +58,6 @@ export function midpointOf(book: OrderBook, market: number): number {
   return bid === 0 || ask === 0 ? bid + ask : Math.floor((bid + ask) / 2);
 }
 
-/** The best ask, but at least the best bid; 0 without asks. In an auction anybody can ask any low price without risk (X547). */
-export function uncrossedAskOf(book: OrderBook, market: number): number {
-  const ask = book.best(market, true);
-  return ask === 0 ? 0 : Math.max(ask, book.best(market, false));
-}
-
 /** The price at which a side of the book adds up to `size`; 0 if it does not within the levels that count. */
 function priceReaching({ book, market, state }: MarketStep, isSell: boolean, size: number): number {
   let lots = 0;
