@@ -15,7 +15,8 @@ t.test("UP16: a venue of 0.5.0 is upgraded while it runs, and every account stay
   t.equal((await plan("--venue", at("venue.yaml"))).plan, null, "UP17: the venue's file asks for no plan");
 
   const { raises, trial } = await takePlan(venue);
-  t.strictSame(Object.fromEntries(raises.map(({ name, from, to }) => [name, [from, to]])), { margin: [2, 3], revision: [2, 3] });
+  const versions = Object.fromEntries(raises.map(({ name, from, to }) => [name, [from, to]]));
+  t.strictSame(versions, { guards: [1, 2], margin: [2, 3], revision: [2, 3] });
   t.equal(trial.type, "applied");
   for (const validator of VALIDATORS) t.equal((await venue.statusOf(validator)).revision, 3);
   t.strictSame(await accounts(), before, "after the plan");
