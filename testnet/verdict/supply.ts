@@ -14,6 +14,7 @@ import { messageOf } from "../../node/command/failure.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { checkBooks, Unreadable } from "../modules/checks.ts";
+import { runningMs } from "../processes/running_time.ts";
 
 export interface AccountKey {
   readonly account: AccountId;
@@ -92,8 +93,8 @@ async function firstFrom(key: AccountKey, options: SupplyOptions, sources: Sourc
 
 async function proofOf(key: AccountKey, { prove, height, pauseMs = PAUSE_MS }: SupplyOptions): ReturnType<SupplyOptions["prove"]> {
   let why = "";
-  const untilMs = performance.now() + WAIT_MS_MAX;
-  for (let attempt = 0; attempt < ATTEMPTS_MAX && performance.now() < untilMs; attempt++) {
+  const untilMs = runningMs() + WAIT_MS_MAX;
+  for (let attempt = 0; attempt < ATTEMPTS_MAX && runningMs() < untilMs; attempt++) {
     try {
       const proven = await prove(key, attempt);
       if (proven.height >= height) return proven;
