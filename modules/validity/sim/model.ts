@@ -144,7 +144,9 @@ function settleOf(context: Context, known: Balances) {
     const secrets = secretsIn(batch.subarray(-LIMITS.small.proofBytes));
     const plain = record.shape === "small" ? settledBalances(known, rows, { secrets, isRetired }) : undefined;
     const charge = (): void => tables.rollups.put({ rollup }, { ...(tables.rollups.get({ rollup }) ?? record), triedAtMs: block.timeMs });
-    if (!context.isProven(Uint8Array.of(plain === undefined ? 0 : 1), charge)) return "badProof";
+    // A real job names the circuit. So in the block of a retirement or an upgrade it is not the job that was listed, and fails (GW8).
+    const job = Uint8Array.of(plain === undefined ? 0 : 1, Number(isRetired), Math.min(version, 2));
+    if (!context.isProven(job, charge)) return "badProof";
     for (const [at, row] of rows.entries()) {
       const [{ id, value, salt, account }, amount] = [row, withdrawalOf(row)];
       const isPaid = amount === 0n || bank.tryPay({ to: account.owner, amount, asset: record.asset }) === "ok";
