@@ -19,7 +19,7 @@ const CASES = [
   ["restarted-validator-stays-mute", "torn_journal", "participation"],
   ["partition-does-nothing", "test/chaos/verdict/stall_beside_pause.yaml", "expectedStall"],
   ["strategies-do-nothing", "too_many_traitors", "expectedBreak"],
-  ["silent-author-keeps-an-entry", "silent_list_author", "speed"],
+  ["voters-not-asked-for-transactions", "withheld_fast_body", "speed"],
   ["nonce-not-used", "calm", "conservation", "executedOnce", "outcomes"],
   ["refusal-not-answered", "calm", "progress", "everyTransactionAnswered"],
   ["shares-at-proposal", "sealed_calm", "secrecy"],
