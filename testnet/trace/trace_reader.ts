@@ -78,6 +78,8 @@ function createSource({ directory, validator, types, removesFiles, beforeRetirin
   let offset = 0;
   let lines: readonly string[] = [];
   let nextLine = 0;
+  /** Of the last event. `file` can be ahead of it, since a starting validator's file is empty at first. */
+  let life: number | undefined;
   const waiting: TraceEvent[] = [];
 
   /** Returns false if there is nothing new. */
@@ -113,11 +115,11 @@ function createSource({ directory, validator, types, removesFiles, beforeRetirin
 
   function peek(): TraceEvent | undefined {
     if (waiting.length > 0) return waiting[0];
-    const life = file?.life;
     if (nextLine >= lines.length && !load()) return undefined;
     const event = eventFromText(lines[nextLine++] as string);
     // A killed process cannot record its own stop, so the reader adds that trace event.
     if (life !== undefined && file?.life !== life) waiting.push({ type: "stopped", atUs: event.atUs, validator, why: "crash" });
+    life = file?.life;
     waiting.push(event);
     return waiting[0];
   }

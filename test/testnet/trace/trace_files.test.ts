@@ -83,6 +83,18 @@ t.test("createTraceReader: a killed validator has stopped when it starts again, 
   );
 });
 
+t.test("createTraceReader: it has also stopped if the reader looks while the next life's file is still empty", async (t) => {
+  const directories = directoriesFor(t);
+  const [directory = ""] = directories;
+  const limits = { fileBytesMax: 1_000, filesMax: 10 };
+  const reader = createTraceReader(directories, { removesFiles: true });
+  createTraceWriter(directory, limits).write(eventToText(eventAt(1, 0)));
+  const second = createTraceWriter(directory, limits);
+  t.same([...reader.read(EVER)], [eventAt(1, 0)]);
+  second.write(eventToText(eventAt(3, 0)));
+  t.match([...reader.read(EVER)], [{ type: "stopped", atUs: 3, validator: 0 }, eventAt(3, 0)]);
+});
+
 t.test("TN11: createTraceWriter: tells no more when nobody reads, and the reader knows", async (t) => {
   const directories = directoriesFor(t);
   const writer = createTraceWriter(directories[0] ?? "", { fileBytesMax: 100, filesMax: 3 });
