@@ -112,6 +112,24 @@ const RELEASED_REVISIONS = [
     "netBankruptcy",
     "repairsSpareModules",
   ],
+  [
+    "haltedPoolsAwaitSettlement",
+    "bindingReservations",
+    "admittedAssetsPinned",
+    "dividendsInAnyAsset",
+    "zeroLimitHoldsClaims",
+    "everyFillCounts",
+    "takeoversWithinLossLimit",
+    "spotCyclesCount",
+    "crossingMakersCount",
+    "exitsWithoutSecondKey",
+    "monitorsPinned",
+    "requestedHeaders",
+    "repaymentsRenewWeek",
+    "lastingExpulsions",
+    "loweredCapOutlastsTick",
+    "issuerTotalsRestart",
+  ],
 ];
 
 /** By revision, then by the modules' versions that came with it: `costsHashOf`. No costs count at revision 0. */
@@ -169,10 +187,15 @@ const RELEASED_COSTS = [
     "custody 3": "a23ebb03f8bd6cfb",
     "revision 3": "18f70fcd85296a0e",
   },
+  {
+    "margin 4": "0c8312553f49f353",
+    "guards 2": "8abfddb54e64ecc3",
+    "revision 4": "18f70fcd85296a0e",
+  },
 ];
 
 /** No release has it, so its changes, costs and declaration may still change. A release moves it into the other three lists. */
-const OPEN_REVISION = 4;
+const OPEN_REVISION = 5;
 
 /** By module and version. */
 const RELEASED_DECLARATIONS = {
@@ -222,6 +245,9 @@ const RELEASED_DECLARATIONS = {
   "channels 2": "6bc52a0ba775209e12c779dafbc7ce12b1c1fe6a187667cfbe2c6d002e1bddd0",
   "custody 3": "fc00dc226337a2a1ce84e8305e0dfa524e47e09f94e2bbea9874cba30330e389",
   "revision 3": "07a41b46ac33dfd387ced680af266b523d7857188f5054210f6ad62e73cb39f0",
+  "margin 4": "c4e11cecca9b7172de2eff48f20f038adcedffca55fce2b26d6683cb52958fcf",
+  "guards 2": "ef03bda727461aec5e91f2414c39a27f9fb83eb0231f5aa31bc1d586824814ba",
+  "revision 4": "cb89e37a4de0b2509c044636bafcd015dbac352c458ac4da31df736cdced7f36",
 };
 
 t.test("RV6: a released revision has the changes that it was released with", async (t) => {
