@@ -20,6 +20,9 @@ import type { TestnetVenue } from "../venue/testnet_venue.ts";
 
 export interface LiveModules {
   readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments" | "venue">;
+  /** What `--module` names, after the modules that it needs. The load draws the last one's operations, and is transfers if there is
+   *  none. A module that only a workload activates is not among them, since drawn operations would disturb that workload. */
+  readonly named: readonly TestnetModule[];
   /** Resolves when all planned traffic runs. Throws CommandFailure. */
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
   /** Stops the workload, and runs its final checks. */
@@ -50,11 +53,13 @@ export interface LiveModulesOptions {
 export function createLiveModules(options: LiveModulesOptions, loadMax: number): LiveModules {
   const { validators, receipts, modules = [], modulePlans = [], group, onProgress, testnetVenue: venue } = options;
   const { count } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
-  const activated = withPlannedWorkload(activatedOf(modules, options), { modules, modulePlans });
+  const named = activatedOf(modules, options);
+  const activated = withPlannedWorkload(named, { modules, modulePlans });
   const shutdown = new AbortController();
   const runs = new Map<string, ModuleRun>();
   return {
     genesis: { accounts: count, receipts, ...clusterNeedsOf(modulePlans, modules), activated, venue },
+    named,
     async begin(chain) {
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
       const running = { ...chain, group, pause, nowMs: runningMs, say: onProgress, isMeasured: false };

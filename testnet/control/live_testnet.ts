@@ -191,7 +191,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       load: LIVE_LOAD_MAX,
       sealed: 0,
       bundles: 0,
-      activated: modules.genesis.activated,
+      activated: modules.named,
       payloadBytes: PAYLOAD_BYTES,
       operationsPerTransaction: 1,
     };

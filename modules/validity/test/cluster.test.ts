@@ -7,8 +7,11 @@ import t from "tap";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
+import { fitsBatch } from "../crypto/transfer_batches.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
 import { testnet } from "../sim/testnet/index.ts";
+import { payeesOf } from "../sim/testnet/run.ts";
+import { LATEST_VERSION, SHAPES } from "../wire/shapes.ts";
 
 t.setTimeout(420_000);
 
@@ -40,6 +43,22 @@ t.test("the testnet's options choose the shape, and refuse what cannot run", asy
   if (findLibrary() === undefined) return t.throws(() => plan({ "private-transfers": "20" }), /sealstone install o1js/);
   t.match(plan({ "private-transfers": "20" }), { accounts: 5, settings: { shape: "small" } });
   t.match(plan({ "private-transfers": "2048" }), { accounts: 65, settings: { shape: "full" } });
+});
+
+t.test("ZK20: an owner of the testnet pays only whom one transfer batch can name, also if a stranger has taken an id", async (t) => {
+  for (const [shape, { places }] of Object.entries(SHAPES)) {
+    const ids = Array.from({ length: places + 1 }, (_, at) => at + 1);
+    const wrong = ids.flatMap((stranger) => {
+      const owners = ids.filter((id) => id !== stranger).map((id) => ({ id }));
+      return owners.filter((payer) => {
+        const payees = payeesOf(SHAPES[shape], payer, owners);
+        const oneOfEachGroup = Map.groupBy(payees, ({ id }) => Math.ceil(id / SHAPES[shape].groupSize)).values();
+        const transfers = [...oneOfEachGroup].map(([{ id }]) => ({ payee: id }));
+        return payees.length === 0 || payees.includes(payer) || !fitsBatch({ shape, version: LATEST_VERSION }, payer.id, transfers);
+      });
+    });
+    t.strictSame(wrong, [], shape);
+  }
 });
 
 t.test("ZK8, ZK13: on real processes the operator dies while it proves, and every owner exits", { skip }, async (t) => {

@@ -7,8 +7,6 @@ import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts"
 import { type RollupRecord, validity } from "../../api.ts";
 
 const [OWNERS, RESTARTED] = [4, 3];
-/** Each owner compiles the exit circuit and proves, which takes minutes on a busy machine. */
-const EXITS_MS_MAX = 600_000;
 
 const operatorGone: ProcessScenario = {
   name: "operator_gone",
@@ -30,12 +28,12 @@ const operatorGone: ProcessScenario = {
       );
       const commands = ["kill", "restart"].map((act) => ({ type: "process", act, validator: RESTARTED }));
       await stage.act(`kill and restart V${RESTARTED}, which verifies the proof again`, [RESTARTED], ...commands);
+      // This waits for the exits, and throws if an owner's call has failed.
+      const { summary, text = "" } = (await stage.concludeWorkload()).validity ?? {};
       await until(
         "the escrow is empty",
         isRollup(({ escrow }) => escrow === 0n),
-        EXITS_MS_MAX,
       );
-      const { summary, text = "" } = (await stage.concludeWorkload()).validity ?? {};
       const { exits = 0, keysShown = 0 } = (summary ?? {}) as Partial<Readonly<Record<"exits" | "keysShown", number>>>;
       stage.count("the operator dies while it proves", { count: exits, unit: "forced exits" });
       if (summary !== undefined && exits !== OWNERS) throw new CommandFailure("crash", `ZK8: the exits have failed: ${text}`);

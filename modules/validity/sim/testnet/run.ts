@@ -18,7 +18,8 @@ import { operatorOf } from "../../../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { validity, validityV1 } from "../../api.ts";
 import { privateTransfers } from "../../client/index.ts";
-import type { ShapeName } from "../../wire/shapes.ts";
+import { groupOf, groupsOf } from "../../wire/groups.ts";
+import type { Shape, ShapeName } from "../../wire/shapes.ts";
 import { SHAPES } from "../../wire/shapes.ts";
 import { type OperatorProcess, startOperatorProcess } from "./operator_process.ts";
 
@@ -127,19 +128,17 @@ async function enter(client: Owner["client"], rollup: number): Promise<Owner> {
   return { client, units, id: (await client.private.deposit({ rollup, amount: DEPOSIT })).id };
 }
 
-/** A measured run ends its round, so it has at least one proof. */
+/** A measured run ends its round, so it has at least one proof. A run that kills its operator ends after the exits. */
 function keepPaying(run: Run, cleanUp: () => Promise<void>): ModuleRun {
   const { context, settings, totals } = run;
   const stopping = new AbortController();
   const isStopped = (): boolean => stopping.signal.aborted;
-  let isExiting = false;
   async function pay(): Promise<void> {
     do {
       await playRound(run);
       if (context.isLight === true && !settings.killsOperator) await pause(LIGHT_PAUSE_MS, stopping.signal);
     } while (!isStopped() && !settings.killsOperator);
-    isExiting = settings.killsOperator;
-    if (isExiting) await killAndExit(run);
+    if (settings.killsOperator) await killAndExit(run);
   }
   const paying = pay().then(
     () => undefined,
@@ -152,8 +151,9 @@ function keepPaying(run: Run, cleanUp: () => Promise<void>): ModuleRun {
   return {
     openTransactions: () => totals.transactions,
     async stop() {
+      if (isStopped()) return;
       stopping.abort();
-      const failure = context.isMeasured || isExiting ? await paying : undefined;
+      const failure = context.isMeasured || settings.killsOperator ? await paying : undefined;
       await cleanUp();
       if (failure !== undefined) throw failure.error;
     },
@@ -161,16 +161,25 @@ function keepPaying(run: Run, cleanUp: () => Promise<void>): ModuleRun {
   };
 }
 
+/** The other owners whom one transfer batch of the payer may name together (ZK20). Anybody can open an account on a testnet, so the
+ *  owners' ids may have gaps, and lie in more groups than a proof has places for. */
+export function payeesOf<Payee extends { readonly id: number }>(shape: Shape, payer: Payee, owners: readonly Payee[]): Payee[] {
+  const ownGroup = groupOf(shape, payer.id);
+  const ids = owners.map(({ id }) => id);
+  const otherGroups = groupsOf(shape, ids).filter((group) => group !== ownGroup);
+  const groups = [ownGroup, ...otherGroups.slice(0, shape.places / shape.groupSize - 1)];
+  return owners.filter((owner) => owner !== payer && groups.includes(groupOf(shape, owner.id)));
+}
+
 /** Returns a function that books the transfers. */
 async function handIn({ settings, owners, rollup }: Run): Promise<() => void> {
-  const size = SHAPES[settings.shape].transfers;
-  const sheets = owners.slice(0, Math.ceil(settings.transfers / size)).map((payer, at) => ({
-    payer,
-    transfers: Array.from({ length: Math.min(size, settings.transfers - at * size) }, () => ({
-      payee: owners[(at + randomInt(1, owners.length)) % owners.length] as Owner,
-      amount: BigInt(randomInt(1, AMOUNT_MAX)),
-    })),
-  }));
+  const shape = SHAPES[settings.shape];
+  const size = shape.transfers;
+  const sheets = owners.slice(0, Math.ceil(settings.transfers / size)).map((payer, at) => {
+    const payees = payeesOf(shape, payer, owners);
+    const draw = () => ({ payee: payees[randomInt(payees.length)] as Owner, amount: BigInt(randomInt(1, AMOUNT_MAX)) });
+    return { payer, transfers: Array.from({ length: Math.min(size, settings.transfers - at * size) }, draw) };
+  });
   const sending = sheets.map(({ payer, transfers }) =>
     payer.client.private.pay({ rollup, transfers: transfers.map(({ payee, amount }) => ({ to: payee.id, amount })), waitMs: 0 }),
   );
