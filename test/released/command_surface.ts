@@ -61,4 +61,5 @@ export const TESTNET_LINES = {
     ...["slowDisk 1 200ms", "diskFull 1", "bitFlip 2", "truncate 2", "rollback 2 saves=20", "crash 2", "cut 3-all", "down"],
   ],
   "2da39836": ["kill active2", "stop standby2", "restart signer2"],
+  "567fa359": ["diskError 1", "diskError 1 operation=read", "diskError 1 once=true reboot=true", "upgrade 2"],
 };

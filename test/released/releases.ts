@@ -9,8 +9,8 @@ import type { Test } from "tap";
 import type * as Sdk from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 
-/** Releases 0.3.0 to 0.6.0, whose records also have declarations, keys and the client's files. */
-export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae"] as const;
+/** Releases 0.3.0 to 0.7.0, whose records also have declarations, keys and the client's files. */
+export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae", "567fa359"] as const;
 /** From release 0.2.0 on. Release 0.1.0 has promises.test.ts. */
 export const RELEASES = ["9268fa6b", ...MODULAR_RELEASES] as const;
 /** It differs from release 0.6.0 only in its scenario files, so only those are recorded. */

@@ -16,10 +16,10 @@ const WITHOUT_VENUE_FILE = ["9268fa6b", "192e7369"];
 for (const release of ["35ac78c", ...RELEASES, SCENARIOS_RELEASE]) {
   t.test(`release ${release}: each of its scenario files is accepted`, { skip: skipWithout(release) }, async (t) => {
     const checkout = checkOut(t, release, ["*.yaml"]);
-    const folders = readdirSync(checkout).filter((name) => ["testnet", "simulator", "modules"].includes(name));
+    const folders = readdirSync(checkout).filter((name) => ["chaos", "testnet", "simulator", "modules"].includes(name));
     const files = folders
       .flatMap((folder) => readdirSync(join(checkout, folder), { recursive: true }).map((file) => join(folder, file)))
-      .filter((file) => /\/(corpus|drills)\/\w+\.yaml$/.test(file));
+      .filter((file) => /\/(corpus|drills|library)\/\w+\.yaml$/.test(file));
     t.ok(files.length > 70, `it has ${files.length}`);
     const mistakes = files.flatMap((file) => readScenarioFile(join(checkout, file)).mistakes?.map((each) => `${file}: ${each}`) ?? []);
     t.strictSame(mistakes, []);
