@@ -16,7 +16,7 @@ import { decodeContent } from "../../types/sealing/envelope.ts";
 import { OPERATION_KINDS, type Operation, signedTransactionCodec } from "../../types/transactions/transaction.ts";
 import { STATES } from "../support/modules.ts";
 
-export interface RecordedBlock extends Pick<ExecutableBlock, "rules" | "built" | "keySharing"> {
+export interface RecordedBlock extends Pick<ExecutableBlock, "rules" | "built" | "keySharing" | "epoch"> {
   readonly afterMs: number;
   /** In hex. A sealed one may be its clear part instead, since the ledger gets its content in `opened`. */
   readonly transactions?: readonly (string | ParsedTransaction)[];
