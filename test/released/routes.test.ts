@@ -92,6 +92,7 @@ for (const { release, height } of [
   { release: "2da39836", height: 73 },
   { release: "7a88b491", height: 83 },
   { release: "affef8ae", height: 104 },
+  { release: "567fa359", height: 104 },
 ]) {
   t.test(`release ${release}: its RPC`, async (t) => {
     const directory = temporaryDirectory(t);
