@@ -68,7 +68,8 @@ export function createSealedSource(options: SealedSourceOptions): SealedSource {
     // Signs natively, because in the client's JavaScript a signature costs more than sealing.
     lanes[index % lanes.length]?.senders.push({ account: { id, sign: createEd25519Signer(seed) }, nonce: firstNonce });
   }
-  const fee = offerOf(options, { slots: gasLimit });
+  // The gas limit counts slots, but the fee must cover the gas of a module's costliest operation.
+  const fee = offerOf(options, { slots: application?.gasMax ?? gasLimit });
   let payee = 0;
 
   function operations(sender: string): Operation[] {

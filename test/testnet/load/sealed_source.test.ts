@@ -1,11 +1,12 @@
 /** What the load generator seals: the ledger parses it, the suite accepts it, and no two are alike. */
 
 import t from "tap";
+import { transfer } from "../../../client/operations.ts";
 import type { Sealer } from "../../../client/seal.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { parseSealedTransaction } from "../../../ledger/transactions/sealed_bytes.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
-import { createSealedSource, loadGeneratorSealer } from "../../../testnet/load/sealed_source.ts";
+import { createSealedSource, loadGeneratorSealer, type SealedSourceOptions } from "../../../testnet/load/sealed_source.ts";
 import { batchCountMax } from "../../../testnet/load/transactions.ts";
 import { deriveAccounts } from "../../../testnet/network/network_files.ts";
 import { parametersFor } from "../../../testnet/network/parameters.ts";
@@ -19,18 +20,19 @@ const publicKey = suite.publicKeyOf(suite.deriveSecretKey(new Uint8Array(32).fil
 const key = { keyId: "aa".repeat(32) as KeyId, threshold: 1, publicKey, shareKeys: [publicKey] };
 const chainId = "bb".repeat(32) as ChainId;
 
-function sourceOf(operationsPerTransaction: number, given: { readonly suite?: Sealer; readonly nowMs?: () => number } = {}) {
+function sourceOf(operationsPerTransaction: number, given: Partial<SealedSourceOptions> = {}) {
   return createSealedSource({
     chainId,
     parameters: parametersFor("ledger", 0),
     key,
-    suite: given.suite ?? suite,
+    suite,
     senders: deriveAccounts(new Uint8Array(32), 5),
     lanes: 2,
     operationsPerTransaction,
     aheadMax: 6,
     expiryHeight: () => Height.of(77),
-    nowMs: given.nowMs ?? (() => 0),
+    nowMs: () => 0,
+    ...given,
   });
 }
 
@@ -99,4 +101,11 @@ t.test("createSealedSource: bundles, the size class that holds them and batches 
     const [bytes] = decode(sourceOf(operations).batch(0, 1));
     t.equal(bytes?.length, transactionBytes, `${operations} operations`);
   }
+});
+
+t.test("createSealedSource: the fee covers the gas of a module's costliest operation", async (t) => {
+  const draw = (sender) => [transfer({ to: sender, asset: 0, amount: 1n })];
+  const source = sourceOf(1, { application: { slotsMax: 2, gasMax: 128, operationsPerTransaction: 1, draw } });
+  const [bytes] = decode(source.batch(0, 1));
+  t.match(parseSealedTransaction(bytes), { transaction: { sealed: { gasLimit: 2, fee: 2 + 128 } } });
 });
