@@ -5,6 +5,7 @@ import { resolve } from "node:path";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../node/command/failure.ts";
 import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../node/command/options.ts";
+import { pinPrebuild } from "../node/command/prebuild.ts";
 import { runCommand } from "../node/command/run.ts";
 import { findRuntime, PROJECT_ROOT } from "../node/command/runtimes.ts";
 import { unreachable } from "../types/assert.ts";
@@ -85,6 +86,7 @@ async function run(paths: readonly string[], { isVerbose }: { readonly isVerbose
   const pages = (paths.length === 0 ? manualPages() : paths).map(readPage);
   for (const { path } of pages.filter((page) => page.installsPackage)) print(`left to npm run package -- --check: ${path}`);
   await providePrebuild();
+  pinPrebuild();
   const { runManual } = await import("./docs/run_manual.ts");
   const linked = pages.filter((page) => !page.installsPackage);
   return (await runManual(linked, { node: requireNode(), print, isVerbose })) === 0 ? EXIT_CODES.ok : FINDINGS_EXIT_CODE;

@@ -34,8 +34,9 @@ const DOWN = `node ${quote(join(PROJECT_ROOT, "scripts", "testnet.ts"))} down`;
 export async function createSandbox(folder: string, variables: Readonly<Record<string, string>>): Promise<Sandbox> {
   const temporary = mkdtempSync(join(folder, "t"));
   const defaultPort = await choosePortRange();
+  // The pinned prebuild stays, or each command of a page would hash the sources to find it.
   const inherited = Object.entries(process.env).filter(
-    ([name]) => !/^(SEALSTONE_|INIT_CWD$|npm_(config_(prefix|local_prefix|global)|package_|lifecycle_))/i.test(name),
+    ([name]) => !/^(SEALSTONE_(?!PREBUILD$)|INIT_CWD$|npm_(config_(prefix|local_prefix|global)|package_|lifecycle_))/i.test(name),
   );
   const env = { ...Object.fromEntries(inherited), ...variables, TMPDIR: temporary, SEALSTONE_PORT: String(defaultPort) };
   function open(): Terminal {
