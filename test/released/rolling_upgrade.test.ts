@@ -4,7 +4,7 @@ import t from "tap";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
-import { checkOut, skipWithout, temporaryDirectory } from "./releases.ts";
+import { checkOut, type Release, skipWithout, temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(1_500_000);
 
@@ -14,9 +14,18 @@ const CASES = [
   { release: "9268fa6b", finality: "standard" },
 ] as const;
 
+/** The cases of a release share its checkout, which they only read. Node's compile cache goes by path, so it then serves the later ones. */
+const checkouts = new Map<Release, string>();
+
+function checkoutOf(release: Release): string {
+  const checkout = checkouts.get(release) ?? checkOut(t, release);
+  checkouts.set(release, checkout);
+  return checkout;
+}
+
 for (const { release, finality } of CASES) {
   t.test(`release ${release}, ${finality} finality: its validators run beside today's`, { skip: skipWithout(release) }, async (t) => {
-    const words = ["--scenario", "release_upgrade", "--from", checkOut(t, release), "--finality", finality, "--json"];
+    const words = ["--scenario", "release_upgrade", "--from", checkoutOf(release), "--finality", finality, "--json"];
     const { command, args, env: own } = commandLineOf(OWN_RUNTIME, "scripts/chaos.ts", words);
     const env = { ...GATE_ENVIRONMENT, ...own, TMPDIR: temporaryDirectory(t) };
     const { exitCode, stdout, stderr } = await runProcess({ command, args, cwd: PROJECT_ROOT, env, deadlineMs: 480_000 });
