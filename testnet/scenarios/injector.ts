@@ -39,6 +39,7 @@ type InjectedPlan = CountedPlan & Pick<ProcessPlan, "stillMsMax">;
 /** A paused validator responds only when it resumes. */
 const PROBE_MS_MAX = 5_000;
 const REPEAT_MS = 200;
+const LATER_PROBES = { countMax: 10, msMax: 1_000 } as const;
 
 export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): Injector {
   const seen = new Map<number, Seen>();
@@ -101,7 +102,8 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
       const probed = responds(rpc).then((doesRespond) => {
         if (doesRespond && !own.isLifted) own.outages = 0;
       });
-      if (fault.action.type !== "pause") await probed;
+      if (fault.action.type === "pause") void probed.then(() => probeAgain(own, rpc));
+      else await probed;
     },
     async lift({ index, end }) {
       const own = seen.get(index) as Seen;
@@ -117,10 +119,18 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
   };
 }
 
-async function responds(rpc: string | undefined): Promise<boolean> {
+/** SIGSTOP takes effect when a process's main thread next runs. On busy cores the RPC server's thread may respond until then. */
+async function probeAgain(own: Seen, rpc: string | undefined): Promise<void> {
+  for (let count = 0; count < LATER_PROBES.countMax && own.outages === 0 && !own.isLifted; count++) {
+    await pause(REPEAT_MS);
+    if (!own.isLifted && !(await responds(rpc, LATER_PROBES.msMax))) own.outages = 1;
+  }
+}
+
+async function responds(rpc: string | undefined, msMax = PROBE_MS_MAX): Promise<boolean> {
   if (rpc === undefined) return false;
   const client = createRpcClient();
-  const isAnswered = await client.get(rpc, "/health", PROBE_MS_MAX).then(
+  const isAnswered = await client.get(rpc, "/health", msMax).then(
     () => true,
     () => false,
   );

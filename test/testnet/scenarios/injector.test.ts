@@ -1,5 +1,8 @@
 /** Each kind of fault on real processes, once as it is and once with a planted bug that makes its injection do nothing. */
 
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";
 import type { Scenario } from "../../../chaos/scenario/manifest.ts";
 import { parseScenario } from "../../../chaos/scenario/schema.ts";
@@ -59,6 +62,22 @@ for (const written of FAULTS) {
   t.test(`CF1: ${written.type} whose injection does nothing is inconclusive`, (t) => run(t, written, true));
   t.test(`CF1: ${written.type} counts its effects`, (t) => run(t, written, false));
 }
+
+t.test("CF1: a pause counts although the process has answered the first request before it stopped", async (t) => {
+  let requests = 0;
+  const server = createServer((_, response) => requests++ === 0 && response.end("{}")).listen(0, "127.0.0.1");
+  t.teardown(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  const serving = [{ validator: 1, rpc: `http://127.0.0.1:${server.address().port}` }];
+  const { testnet } = await openMockTestnet(t, { isBroken: true, isLate: false, connections });
+  const plan = planOf({ type: "pause", validator: 1 });
+  const injector = createInjector({ ...testnet, serving }, plan);
+  await injector.inject(plan.faults[0]);
+  const countOf = async () => (await injector.count(new Map()))[0].count;
+  while (requests < 2 || (await countOf()) === 0) await sleep(20);
+  await injector.lift(plan.faults[0]);
+  t.equal(await countOf(), 1);
+});
 
 t.test("CF4: a link fault in force awaits its first effect, unless it is optional or repeats", async (t) => {
   for (const [fields, awaits] of [
