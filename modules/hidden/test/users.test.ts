@@ -286,14 +286,20 @@ async function checkPage(t, { net }) {
   await page.goto(await net.openDashboard());
   await openPage(page, "Hidden");
   await page.getByRole("button", { name: "Use a test account" }).click();
+  const account = page.getByRole("region", { name: "Your hidden account" });
+  const awaitText = (text, options) =>
+    page
+      .getByText(text)
+      .waitFor(options)
+      .catch(async (cause) => Promise.reject(new Error(`no "${text}" in: ${await account.textContent()}`, { cause })));
   await page.getByLabel("Public amount (USD)").fill("50");
   await page.getByRole("button", { name: "Move in" }).first().click();
-  await page.getByText("Moved 50 USD in.").waitFor();
+  await awaitText("Moved 50 USD in.");
   await page.getByLabel("Public amount (USD)").fill("8");
   await page.getByRole("button", { name: "Move out" }).first().click();
   // Without WebAssembly the proof takes seconds, and many times that on a busy machine.
-  await page.getByText("Moved 8 USD out.").waitFor({ timeout: 4 * WAIT_MS_MAX });
-  await page.getByRole("region", { name: "Your hidden account" }).getByText("42.00").waitFor();
+  await awaitText("Moved 8 USD out.", { timeout: 4 * WAIT_MS_MAX });
+  await account.getByText("42.00").waitFor();
   await checkLayout(t, page);
   t.same(errors, []);
 }
