@@ -53,7 +53,8 @@ export async function openRelease(test: Pick<typeof t, "teardown">): Promise<Rel
   };
 }
 
-const PORT = /(?<=\/tcp\/|"port": )\d+/g;
+/** In an address, or in JSON with or without spaces. Port 0 already means a free one. */
+const PORT = /(?<=\/tcp\/|"port":\s*)[1-9]\d*/g;
 
 /** The same port in two files stays one port. */
 export async function moveToFreePorts(files: readonly string[]): Promise<void> {
