@@ -44,7 +44,8 @@ async function withOwnLoad(
   if (scripted.traffic !== undefined) {
     const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });
     const mixes = scripted.mixesRuntimes === true && findRuntime("node") !== undefined && findRuntime("deno") !== undefined;
-    const traffic = { modules, modulePlans, moduleName: mixed.loaded.moduleName, receipts: true, load: scripted.load ?? LOAD };
+    const drawn = scripted.hasOnlyTransfers === true ? undefined : modulePlans.findLast(({ activates }) => activates)?.name;
+    const traffic = { modules, modulePlans, moduleName: mixed.loaded.moduleName ?? drawn, receipts: true, load: scripted.load ?? LOAD };
     return { ...mixed, runtime: mixes ? "mixed" : run.runtime, traffic };
   }
   const loaded = run.modules.findLast(({ name }) => name === scripted.loadedModule);

@@ -21,7 +21,7 @@ import type { TestnetVenue } from "../venue/testnet_venue.ts";
 export interface LiveModules {
   readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments" | "venue">;
   /** What `--module` names, after the modules that it needs. The load draws the last one's operations, and is transfers if there is
-   *  none. A module that only a workload activates is not among them, since drawn operations would disturb that workload. */
+   *  none. A module that only a workload activates is not among them, as in a testnet in the foreground. */
   readonly named: readonly TestnetModule[];
   /** Resolves when all planned traffic runs. Throws CommandFailure. */
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;

@@ -329,13 +329,15 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     async stop(beforeRemoval) {
       shutdown.abort();
       void load?.stop(AbortSignal.abort());
-      await modules.stop();
-      await guests.stop();
-      client.close();
-      await cluster.stop();
-      connections?.close();
-      beforeRemoval?.();
-      directory.remove();
+      // The processes end also if a workload has failed.
+      await modules.stop().finally(async () => {
+        await guests.stop();
+        client.close();
+        await cluster.stop();
+        connections?.close();
+        beforeRemoval?.();
+        directory.remove();
+      });
     },
     killAllNow() {
       guests.killAllNow();

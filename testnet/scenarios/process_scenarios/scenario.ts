@@ -23,8 +23,10 @@ export interface ProcessScenario {
   readonly parameters?: Values;
   /** Runs on a testnet with these options of modules, such as `{ shards: "2" }`, and with the same checks. */
   readonly traffic?: Readonly<Record<string, string | boolean>>;
-  /** With `traffic` or a checkout: plain transfers a second. Left out: 20, which is about as many blocks. */
+  /** With `traffic` or a checkout: transactions a second. Left out: 20, which is about as many blocks. */
   readonly load?: number;
+  /** With `traffic`: the load is transfers. Left out, it is random operations of a module that the traffic activates, if there is one. */
+  readonly hasOnlyTransfers?: true;
   /** With `traffic`: its validators alternate between Node and Deno wherever both are installed, unless `--runtime` is given. */
   readonly mixesRuntimes?: true;
   /** Returns the testnet's settings, and the script to run after the start. */

@@ -3,7 +3,7 @@
 import { createClient } from "../../../../client/modules/client.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ProcessScenario } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
-import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
+import { isSoon, until } from "../../../../testnet/scenarios/process_scenarios/until.ts";
 import { type RollupRecord, validity } from "../../api.ts";
 
 const [OWNERS, RESTARTED] = [4, 3];
@@ -15,6 +15,8 @@ const operatorGone: ProcessScenario = {
   takesCheckout: false,
   traffic: { "private-transfers": "20", "kill-operator": true },
   load: 2,
+  // A random deposit would keep the escrow from emptying.
+  hasOnlyTransfers: true,
   prepare: () => ({
     async tell(stage) {
       const { rollups } = createClient({ url: (await stage.status()).validators[0]?.rpc ?? "" }).use(validity).validity;
@@ -28,12 +30,10 @@ const operatorGone: ProcessScenario = {
       );
       const commands = ["kill", "restart"].map((act) => ({ type: "process", act, validator: RESTARTED }));
       await stage.act(`kill and restart V${RESTARTED}, which verifies the proof again`, [RESTARTED], ...commands);
-      // This waits for the exits, and throws if an owner's call has failed.
+      const isEmpty = await isSoon(isRollup(({ escrow }) => escrow === 0n));
+      // This throws if an owner's call has failed, and so says why the escrow is not empty.
       const { summary, text = "" } = (await stage.concludeWorkload()).validity ?? {};
-      await until(
-        "the escrow is empty",
-        isRollup(({ escrow }) => escrow === 0n),
-      );
+      if (!isEmpty) throw new CommandFailure("liveness", `ZK8: the escrow is not empty: ${text}`);
       const { exits = 0, keysShown = 0 } = (summary ?? {}) as Partial<Readonly<Record<"exits" | "keysShown", number>>>;
       stage.count("the operator dies while it proves", { count: exits, unit: "forced exits" });
       if (summary !== undefined && exits !== OWNERS) throw new CommandFailure("crash", `ZK8: the exits have failed: ${text}`);

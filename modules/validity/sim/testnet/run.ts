@@ -128,22 +128,26 @@ async function enter(client: Owner["client"], rollup: number): Promise<Owner> {
   return { client, units, id: (await client.private.deposit({ rollup, amount: DEPOSIT })).id };
 }
 
-/** A measured run ends its round, so it has at least one proof. A run that kills its operator ends after the exits. */
+/** A measured run ends its round, so it has at least one proof. */
 function keepPaying(run: Run, cleanUp: () => Promise<void>): ModuleRun {
   const { context, settings, totals } = run;
   const stopping = new AbortController();
   const isStopped = (): boolean => stopping.signal.aborted;
+  /** `stop` waits for exits that have begun, and reports what has kept them from beginning. */
+  let isAwaited = context.isMeasured;
   async function pay(): Promise<void> {
     do {
       await playRound(run);
       if (context.isLight === true && !settings.killsOperator) await pause(LIGHT_PAUSE_MS, stopping.signal);
     } while (!isStopped() && !settings.killsOperator);
+    isAwaited ||= settings.killsOperator;
     if (settings.killsOperator) await killAndExit(run);
   }
   const paying = pay().then(
     () => undefined,
     (error: unknown) => {
       if (!isStopped()) context.say(`the private transfers have stopped: ${messageOf(error)}`);
+      isAwaited ||= settings.killsOperator;
       return { error };
     },
   );
@@ -153,7 +157,7 @@ function keepPaying(run: Run, cleanUp: () => Promise<void>): ModuleRun {
     async stop() {
       if (isStopped()) return;
       stopping.abort();
-      const failure = context.isMeasured || settings.killsOperator ? await paying : undefined;
+      const failure = isAwaited ? await paying : undefined;
       await cleanUp();
       if (failure !== undefined) throw failure.error;
     },
