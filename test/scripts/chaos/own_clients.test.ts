@@ -36,8 +36,12 @@ async function startService({ urls, chainId, accounts, signal }): Promise<string
   // This waits for the sealing key, which would use up the partition on a slow machine.
   await Promise.all(nodes.map((node) => node.pay({ to: counter, asset: 1, amount: 1n, sealed: true })));
   const first = await unitsAt(nodes[0]);
+  // Unproven, since a proven read would wait for the heal if the partition began before the last addition was certified.
+  const peekAt = async (node): Promise<bigint> =>
+    (await node.read((rpc) => rpc.account({ account: counter, asset: 2 }, { nonces: 0, signal }))).available;
   async function respond([, index, action]): Promise<string> {
-    if (action !== "peek") await nodes[index].pay({ to: counter, asset: action === "add" ? 2 : 1, amount: 1n, sealed: true, signal });
+    if (action === "peek") return `${(await peekAt(nodes[index])) - first}`;
+    await nodes[index].pay({ to: counter, asset: action === "add" ? 2 : 1, amount: 1n, sealed: true, signal });
     return action === "add" ? "0" : `${(await unitsAt(nodes[index])) - first}`;
   }
   const server = createServer((request, response) =>
