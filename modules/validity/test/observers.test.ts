@@ -155,6 +155,8 @@ t.test("ZK27: in version 2 no observer learns more than the table says", async (
     t.strictSame(plainOf(publicViewOf(first)), plainOf(publicViewOf(second)));
     t.equal(first.fixture.rollup().escrow, 0n, "everybody has left");
     for (const run of [first, second]) t.ok(suspectsOf(run, PAYER).includes(5) && suspectsOf(run, PAYER).includes(6), "ZK20");
+    // The last batch is the customer's withdrawal, which has no payee.
+    t.ok(suspectsOf({ batches: first.batches.slice(0, -1) }, CUSTOMER).includes(NEIGHBOUR), "ZK20: the shop's group too");
     for (const id of [SHOP, 5]) {
       const balances = openBalances(first, id, publishedOf(first));
       const { amount } = first.fixture.events.find(({ name, fields }) => name === "exited" && fields.id === id).fields;
