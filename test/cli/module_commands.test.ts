@@ -91,7 +91,7 @@ t.test("--text: a pipe gets the text for people, and JSON again without it", asy
 });
 
 t.test("CL14: module: with --chain it signs only by a declaration that a proof covers", async (t) => {
-  const offer = (item: string) => shop(...OFFER, "--item", item, "--chain", chainId);
+  const offer = (item: string) => shop(...OFFER.with(OFFER.indexOf("tea"), item), "--chain", chainId);
   t.match(await offer("rice"), { code: 0, json: { result: "ok" } });
   // The node swaps the names of two operations, and reports the hash that fits.
   const honest = globalThis.fetch;
