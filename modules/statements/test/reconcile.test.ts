@@ -49,6 +49,7 @@ t.test("a validator with statements", { timeout: 180_000 }, async (t) => {
   save(books.rows);
   const options = { account, with: file, ...coverageOf(timeMs) };
   const flags = ["reconcile", "--account", account, "--with", file, "--grace", "0", "--from", options.from, "--cut-off", options.cutOff];
+  const flagsWith = (source) => flags.with(flags.indexOf(file), source);
   /** `edit` gets each page of events that the first address sends. */
   const lyingClient = (edit, others = []) =>
     connect({
@@ -113,7 +114,7 @@ t.test("a validator with statements", { timeout: 180_000 }, async (t) => {
     const digests = movements.map((payload) => createHash("sha256").update(Buffer.from(payload, "hex")).digest("hex"));
     t.ok(movements.length > 200 && digests.at(-1) === digest && movements.slice(1).every((payload, at) => payload.includes(digests[at])));
     t.equal((await reconcile(owner, { ...options, fees: true })).counts.unexpected, 3, "BR21: the fee counts on request");
-    t.match(await run(...flags, "--with", `${file}.absent`), { code: 2, json: { status: "unknown" } });
+    t.match(await run(...flagsWith(`${file}.absent`)), { code: 2, json: { status: "unknown" } });
     for (const wrong of [["--repair"], ["--daily-limit", "5"], ["--report", file], ["--every", "1s"], ["--float", account]])
       t.equal((await run(...flags, ...wrong)).code, 1, wrong.join(" "));
   });
@@ -131,7 +132,7 @@ t.test("a validator with statements", { timeout: 180_000 }, async (t) => {
     await writer.query(`CREATE VIEW payouts AS SELECT timestamptz '${options.from}' AS time, *
       FROM (VALUES ${values.join()}) AS rows (amount, reference, counterparty)`);
     await writer.end();
-    const { json } = await run(...flags.slice(0, 7), "--with", "pg:payouts", "--database", server.urlOf());
+    const { json } = await run(...flagsWith("pg:payouts").slice(0, 7), "--database", server.urlOf());
     t.same(tally(json, withoutBalances), wanted);
   });
 
