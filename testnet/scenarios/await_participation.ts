@@ -17,11 +17,12 @@ export interface ParticipationParts {
 
 /** Call once the run has settled, when every validator that will run again does. The checker bounds the wait by views. */
 export async function awaitParticipation(
-  { settleMsMax, chaos, scenario }: Pick<ProcessPlan, "settleMsMax" | "chaos" | "scenario">,
+  { settleMsMax, chaos }: Pick<ProcessPlan, "settleMsMax" | "chaos">,
   { audit, clients, look, signal }: ParticipationParts,
 ): Promise<void> {
-  // A run can settle with the first block of a new validator set. The audit reads that block later, and only then awaits the newcomers.
-  if (scenario.members !== undefined) await sleepUntil(performance.now() + WRITTEN_US / 1_000, signal);
+  // A run can settle right after a restart, or with the first block of a new validator set. The audit reads either of these later, and
+  // only then awaits that validator.
+  await sleepUntil(performance.now() + WRITTEN_US / 1_000, signal);
   const deadline = createProgressDeadline(settleMsMax);
   const { validators } = await look();
   audit.exempt({ taken: chaos.exempt ?? [], down: validators.flatMap(({ validator, state }) => (state === "up" ? [] : validator)) });

@@ -31,12 +31,17 @@ t.test("VD5: clients keep the chain busy until nobody is awaited, and validators
   });
 });
 
-t.test("VD5: the newcomers of a set that changed just now are awaited, although the audit reads that block later", async (t) => {
-  // A timer may fire slightly early.
-  const readMs = WRITTEN_US / 1_000 - 20;
-  const { busy } = await wait({ scenario: { members: {} } }, (asked, afterMs) => afterMs >= readMs && asked < 1);
-  t.same(busy, [true, false]);
-});
+for (const [who, scenario] of [
+  ["the newcomers of a set that changed", { members: {} }],
+  ["validators that restarted", {}],
+]) {
+  t.test(`VD5: ${who} just now are awaited, although the audit reads that later`, async (t) => {
+    // A timer may fire slightly early.
+    const readMs = WRITTEN_US / 1_000 - 20;
+    const { busy } = await wait({ scenario }, (asked, afterMs) => afterMs >= readMs && asked < 1);
+    t.same(busy, [true, false]);
+  });
+}
 
 t.test("VD5: the wait ends at the deadline if the chain makes no progress, and the clients stop", async (t) => {
   const { busy } = await wait({ settleMsMax: 50 }, () => true);
