@@ -30,6 +30,12 @@ export class Keys {
     return { owner: idText<AccountId>(this.#other, 0), subaccount: this.#other[NUMBER_WORD] as number };
   }
 
+  /** The account's entry in a table that has the same key as `accounts`; 0 if there is none. */
+  entryIn(table: WordTable, account: Account): number {
+    this.#context.tables.accounts.readKey(account.entry, this.#other, 0);
+    return table.find(this.#other, 0);
+  }
+
   firstWordOf(table: WordTable, entry: number): number {
     table.readKey(entry, this.#key, 0);
     return this.#key[0] as number;

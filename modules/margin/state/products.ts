@@ -40,8 +40,14 @@ export function mayPost(store: Store, account: Account): boolean {
 export function offeredGroupOf(store: Store, account: Account): number {
   const held = heldGroupOf(store, account);
   if (held !== undefined || store.context.api.version < 4) return held ?? SHARED_GROUP;
-  const named = store.context.tables.offerProducts.get(store.keyOf(account));
-  return named === undefined ? SHARED_GROUP : 2 * named.fundSlot + Number(named.isSeries);
+  // In words: `setBackstop` asks this for every offer, and its gas does not cover a key in text for each.
+  const { offerProducts } = store.context.tables;
+  const entry = store.keys.entryIn(offerProducts, account);
+  if (entry === 0) return SHARED_GROUP;
+  const value = new Uint32Array(2);
+  offerProducts.readValue(entry, value, 0);
+  const [fundSlot = 0, isSeries = 0] = value;
+  return 2 * fundSlot + isSeries;
 }
 
 /** X424: whether an account may hold any contract that can be taken over. */
