@@ -12,8 +12,8 @@ function square(index) {
 }
 
 /** Has taken two results, and thereby started the workers. */
-async function started(t, { death, ...plan }) {
-  const worker = { file: new URL(import.meta.url), data: () => death };
+async function started(t, { death, isDying, ...plan }) {
+  const worker = { file: new URL(import.meta.url), data: () => ({ death, isDying }) };
   const jobs = new JobThreads({ count: 50, threadsMax: 3, startMs: 0, run: square, worker, ...plan });
   t.teardown(() => jobs.close());
   t.strictSame([(await jobs.take()).result, (await jobs.take()).index], [0, 1]);
@@ -63,8 +63,10 @@ function defineTests(t) {
     ["exits", /a worker thread failed.*exit code 0/],
   ])
     t.test(`SIM12: a worker that ${death} is a crash`, async (t) => {
-      const jobs = await started(t, { death, threadsMax: 2 });
-      await until(() => jobs.done >= 5);
+      const isDying = new Int32Array(new SharedArrayBuffer(4));
+      const jobs = await started(t, { death, isDying, threadsMax: 2 });
+      // Until the worker has the fatal job, this thread could run that job itself.
+      await until(() => Atomics.load(isDying, 0) === 1);
       await t.rejects(takeAll(jobs), { code: "crash", message });
     });
 
@@ -84,7 +86,8 @@ function defineTests(t) {
 
 if (isMainThread) defineTests((await import("tap")).default);
 else
-  await serveJobs(async (death) => (index) => {
+  await serveJobs(async ({ death, isDying }) => (index) => {
+    if (index === 5 && death !== undefined) Atomics.store(isDying, 0, 1);
     if (index === 5 && death === "throws") throw new Error("planted");
     if (index === 5 && death === "exits") process.exit(0);
     return square(index);
