@@ -24,7 +24,7 @@ const optionsOf = (count: number) =>
   ({
     only: { type: "string", multiple: true, value: "NAME", about: `this bug only; may be given several times (all ${count})` },
     quick: { type: "boolean", about: "only the bugs that name a scenario or a test, which is tried first" },
-    slice: { type: "string", value: "K/N", about: "every Nth of the chosen bugs, beginning with the Kth" },
+    slice: { type: "string", value: "K/N", about: "the Kth of N equal parts of the chosen bugs" },
     seconds: { type: "string", value: "S", about: `of processor time for each bug, 1 to ${SECONDS_MAX} (${SECONDS_DEFAULT})` },
     jobs: { type: "string", value: "N", about: `bugs at a time, 1 to ${JOBS_MAX} (1)` },
     list: { type: "boolean", about: "what is planted, with rule, file and sentence" },
@@ -61,12 +61,15 @@ export function parseMutantOptions(args: readonly string[], all: readonly Mutant
   return values.list === true ? { type: "list" } : { type: "run", options };
 }
 
-/** Neighbours in the table cost about the same, so slices that interleave take about equally long. */
+/** Bugs that name the same test or scenario stay together, because they share its control run. Neighbours in the table cost about the same,
+ *  so these groups are interleaved, and the slices take about equally long. */
 function sliceOf(mutants: readonly Mutant[], text: string): readonly Mutant[] {
   const [, nth = 0, count = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
   if (nth < 1 || nth > count || count > mutants.length)
     throw new CommandFailure("usage", `--slice takes K/N with 1 <= K <= N <= ${mutants.length}, such as 2/8, not ${JSON.stringify(text)}`);
-  return mutants.filter((_, index) => index % count === nth - 1);
+  const groups = Map.groupBy(mutants, ({ test, scenario, name }) => test ?? scenario ?? name).values();
+  const interleaved = [...Map.groupBy(groups, (_, index) => index % count).values()].flat(2);
+  return interleaved.filter((_, index) => Math.floor((index * count) / interleaved.length) === nth - 1);
 }
 
 function mutantOf(name: string, all: readonly Mutant[]): Mutant {

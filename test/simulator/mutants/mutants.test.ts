@@ -85,6 +85,15 @@ t.test("parseMutantOptions: the slices of --quick hold each bug that names its o
   t.throws(() => optionsOf("--quick", "--only", name), /names no scenario or test/);
 });
 
+t.test("parseMutantOptions: slices have equally many bugs, and repeat fewer control runs than there are slices", async (t) => {
+  const slices = Array.from({ length: 40 }, (_, index) => optionsOf("--quick", "--slice", `${index + 1}/40`).mutants);
+  const sizes = slices.map(({ length }) => length);
+  t.ok(Math.max(...sizes) - Math.min(...sizes) <= 1, sizes.join(" "));
+  const controlsOf = (mutants) => new Set(mutants.map(({ scenario, test }) => test ?? scenario)).size;
+  const repeated = slices.reduce((sum, slice) => sum + controlsOf(slice), 0) - controlsOf(slices.flat());
+  t.ok(repeated < slices.length, `${repeated} are repeated`);
+});
+
 t.test("parseMutantOptions: every mistake is named with what is allowed", async (t) => {
   const cases: readonly (readonly [string, RegExp])[] = [
     ["--only quorum", /--only "quorum" names no planted bug; near it: .*quorum-at-half/],
