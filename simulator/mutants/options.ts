@@ -18,6 +18,8 @@ export type ParsedMutantOptions =
 
 const SECONDS_DEFAULT = 120;
 const SECONDS_MAX = 86_400;
+/** Without a limit, the dozens of bugs of one slow test would fill a slice, which would take three times as long as the mean. */
+const GROUP_BUGS_MAX = 6;
 const JOBS_MAX = 64;
 
 const optionsOf = (count: number) =>
@@ -61,13 +63,14 @@ export function parseMutantOptions(args: readonly string[], all: readonly Mutant
   return values.list === true ? { type: "list" } : { type: "run", options };
 }
 
-/** Bugs that name the same test or scenario stay together, because they share its control run. Neighbours in the table cost about the same,
- *  so these groups are interleaved, and the slices take about equally long. */
+/** Bugs that name the same test or scenario share its control run, so they stay together, in groups of at most `GROUP_BUGS_MAX`. Neighbours
+ *  in the table cost about the same, so the groups are interleaved. */
 function sliceOf(mutants: readonly Mutant[], text: string): readonly Mutant[] {
   const [, nth = 0, count = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
   if (nth < 1 || nth > count || count > mutants.length)
     throw new CommandFailure("usage", `--slice takes K/N with 1 <= K <= N <= ${mutants.length}, such as 2/8, not ${JSON.stringify(text)}`);
-  const groups = Map.groupBy(mutants, ({ test, scenario, name }) => test ?? scenario ?? name).values();
+  const byControl = Map.groupBy(mutants, ({ test, scenario, name }) => test ?? scenario ?? name);
+  const groups = [...byControl.values()].flatMap((bugs) => [...Map.groupBy(bugs, (_, at) => Math.floor(at / GROUP_BUGS_MAX)).values()]);
   const interleaved = [...Map.groupBy(groups, (_, index) => index % count).values()].flat(2);
   return interleaved.filter((_, index) => Math.floor((index * count) / interleaved.length) === nth - 1);
 }

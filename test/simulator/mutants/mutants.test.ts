@@ -85,13 +85,16 @@ t.test("parseMutantOptions: the slices of --quick hold each bug that names its o
   t.throws(() => optionsOf("--quick", "--only", name), /names no scenario or test/);
 });
 
-t.test("parseMutantOptions: slices have equally many bugs, and repeat fewer control runs than there are slices", async (t) => {
+t.test("parseMutantOptions: slices have equally many bugs, share control runs, and spread the bugs of one test", async (t) => {
   const slices = Array.from({ length: 40 }, (_, index) => optionsOf("--quick", "--slice", `${index + 1}/40`).mutants);
   const sizes = slices.map(({ length }) => length);
   t.ok(Math.max(...sizes) - Math.min(...sizes) <= 1, sizes.join(" "));
-  const controlsOf = (mutants) => new Set(mutants.map(({ scenario, test }) => test ?? scenario)).size;
-  const repeated = slices.reduce((sum, slice) => sum + controlsOf(slice), 0) - controlsOf(slices.flat());
-  t.ok(repeated < slices.length, `${repeated} are repeated`);
+  const groupSizesOf = (mutants) =>
+    [...Map.groupBy(mutants, ({ scenario, test }) => test ?? scenario).values()].map(({ length }) => length);
+  const groups = slices.flatMap(groupSizesOf);
+  const needed = groupSizesOf(slices.flat()).reduce((sum, size) => sum + Math.ceil(size / 6), 0);
+  t.ok(groups.length < needed + slices.length, `${groups.length} control runs: one for 6 bugs, and one where a slice ends in a group`);
+  t.ok(Math.max(...groups) <= 12, `a slice has ${Math.max(...groups)} bugs of one test or scenario`);
 });
 
 t.test("parseMutantOptions: every mistake is named with what is allowed", async (t) => {
