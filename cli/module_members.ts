@@ -3,6 +3,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { ModuleOperation, TableClient } from "../client/index.ts";
 import type { EventMethod, QueryMethod } from "../client/modules/interface.ts";
+import { proveLatestEntry } from "../client/modules/latest_proof.ts";
 import { type Executed, printable, succeeded } from "../node/cli/client.ts";
 import type { Ending } from "../node/cli/commands.ts";
 import { warn } from "../node/cli/outcome.ts";
@@ -101,7 +102,7 @@ function addTable(parent: Command, { name, key, value }: TableApi, session: Modu
     }
     if (missing.length > 0) throw usageFailure(`an entry needs its whole key; missing: ${missing.join(", ")}`);
     if (after !== undefined || count !== undefined) throw usageFailure("--after and --count belong to a page of entries, not to one key");
-    const entry = succeeded(await (prove === true ? table.prove(wanted) : table.get(wanted)));
+    const entry = succeeded(await (prove === true ? proveLatestEntry(table, wanted) : table.get(wanted)));
     print(session, { height: entry.height, value: entry.value ?? null, isProven: prove === true });
   });
 }

@@ -13,6 +13,7 @@ import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
 import { joinUpgradedChain, jsonOf, makeKeys, said, until } from "../released/local_nodes.ts";
+import { delayProofs } from "../support/late_proofs.ts";
 import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { SHOP_FILE, startShopChain } from "../support/shop_chain.ts";
@@ -55,7 +56,7 @@ t.test("module: sends operations, and reads tables, queries and events", async (
   const to = accounts[1].id;
   const given = await shop("give", "--to", `0x${to.toUpperCase()}`, "--tag", "0AFF", "--no-wrap", "false", ...PAYER);
   t.hasStrict((await jsonOf(node, `transactions/${given.json.hash}/details`)).operations, [{ terms: { to, tag: "0aff", noWrap: false } }]);
-  await until("it is certified", async () => (await shop("gifts", "--to", to, "--prove")).code === 0);
+  t.hasStrict((await shop("gifts", "--to", to, "--prove")).json, { value: { tag: "0aff" }, isProven: true });
   const value = { seller: accounts[0].id, price: "12", note: NOTE, count: 3 };
   const proven = await shop("offers", "--item", "tea", "--prove", "--chain", chainId);
   t.hasStrict(proven.json, { value, isProven: true });
@@ -65,6 +66,20 @@ t.test("module: sends operations, and reads tables, queries and events", async (
   t.hasStrict((await shop("total", "--item", "tea", "--times", "2")).json, { output: { total: "24" } });
   await until("the events are written", async () => (await shop("events", "given")).json.events.length > 0);
   t.hasStrict((await shop("events", "offered", "--item", "tea")).json.events, [{ transaction: sent.json.hash, fields: { price: "12" } }]);
+});
+
+t.test("module: --prove shows what the previous command wrote, although the certified state lags", async (t) => {
+  delayProofs(t);
+  const to = "77".repeat(32);
+  const [offer, gift] = [() => shop("offers", "--item", "milk", "--prove"), () => shop("gifts", "--to", to, "--prove")];
+  t.hasStrict((await offer()).json, { value: null, isProven: true });
+  t.equal((await shop(...OFFER.with(OFFER.indexOf("tea"), "milk"))).code, 0);
+  t.hasStrict((await offer()).json, { value: { price: "12" }, isProven: true }, "a new entry");
+  t.match((await gift()).stderr, "absenceUnprovable");
+  for (const tag of ["01", "02"]) {
+    t.equal((await shop("give", "--to", to, "--tag", tag, "--no-wrap", "false", ...PAYER)).code, 0);
+    t.hasStrict((await gift()).json, { value: { tag }, isProven: true }, "a new entry of an unordered table, then its change");
+  }
 });
 
 t.test("pay: its JSON says what was paid to whom, however the amount was given", async (t) => {

@@ -29,8 +29,12 @@ async function show(symbol: string | undefined, options: Options): Promise<void>
     feeds.forEach(warnOfCoarseStep);
     return print({ feeds }, feeds.length === 0 ? "The chain has no feeds. The venue opens one with: sealstone feed set" : tableOf(feeds));
   }
-  const index = await client.index(symbol, { prove: options.prove === true });
-  if (options.prove === true) return print(index, `${headlineOf(index)}, proven at block ${index.height}`);
+  const index = await client.index(symbol, { prove: false });
+  if (options.prove === true) {
+    // The certified state is a few blocks old, so the proof waits until it has the index that the node shows without `--prove`.
+    const proven = await client.index(symbol, { minHeight: index.height });
+    return print(proven, `${headlineOf(proven)}, proven at block ${proven.height}`);
+  }
   const feed = (await client.list()).find((each) => each.symbol === index.symbol);
   const rows = (feed?.reporters ?? []).map(({ reporter, price, timeMs }) => [reporter, price ?? "-", ageOf(timeMs, feed ?? index)]);
   print(feed, `${headlineOf(feed ?? index)}\n${formatTable([["reporter", "price", "age"], ...rows], { right: [1, 2] })}`);

@@ -8,7 +8,8 @@ import t from "tap";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
-import { jsonOf, startLocal } from "../../../test/released/local_nodes.ts";
+import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
+import { delayProofs } from "../../../test/support/late_proofs.ts";
 import { MODULES } from "../../../test/support/modules.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
@@ -80,4 +81,12 @@ t.test("X186: a reporter waits for the plan's height, and goes on at the next no
   t.match(stderr, new RegExp(`waiting for height ${height},[^]*reporting XAU/USD`));
   const { accepted, failed } = JSON.parse(stdout);
   t.ok(first.reports >= 3 && second.reports >= 10 && accepted >= 12 && failed <= 5, JSON.stringify({ first, second, accepted, failed }));
+
+  await t.test("feed list --prove: the proven index is no older than the one shown without it", async (t) => {
+    delayProofs(t);
+    const prove = async () => (await runSealstone("feed", "list", "XAU/USD", "--prove", "--node", node.rpcUrl, "--json")).json;
+    const earlier = await prove();
+    await until("a later block is executed", async () => (await jsonOf(node, "status")).executedHeight > earlier.height);
+    t.ok((await prove()).height > earlier.height);
+  });
 });

@@ -4,6 +4,7 @@ import { type Asset, asInput } from "../../../client/modules/assets.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { ModuleClient, ReadOptions, TableClient } from "../../../client/modules/interface.ts";
+import { proveLatestEntry } from "../../../client/modules/latest_proof.ts";
 import type { Session } from "../../../client/modules/session.ts";
 import { OLD_SEED_ADVICE, viewSignersOf } from "../../../client/rekey/present_key.ts";
 import type { Signer } from "../../../client/signer.ts";
@@ -144,16 +145,13 @@ export const amountOf = ({ decimals }: Asset, units: bigint): string => formatUn
 
 export const randomBytes = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 
-/** Others change these entries too, and the certified state is a block or more behind. So this waits for the proof of what a node has. */
+/** Others change these entries too, so waiting for the client's own writes is not enough. Throws ClientError. */
 export async function proveLatest<T extends TableApi>(
   table: TableClient<T>,
   key: Parameters<TableClient<T>["prove"]>[0],
   signal: AbortSignal | undefined,
 ) {
-  const [proven, executed] = await Promise.all([table.prove(key, { signal }), table.get(key, { signal })]);
-  const textOf = (value: object | undefined): string => Object.values(value ?? {}).join();
-  if (!executed.ok || (proven.ok && textOf(proven.value) === textOf(executed.value))) return orThrow(proven, READ);
-  return orThrow(await table.prove(key, { signal, minHeight: executed.height }), READ);
+  return orThrow(await proveLatestEntry(table, key, signal), READ);
 }
 
 async function onlyRollup(context: Context, asset: Asset | undefined, signal: AbortSignal | undefined): Promise<number> {
