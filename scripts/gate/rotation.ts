@@ -16,8 +16,8 @@ export interface Rotation {
   readonly capacitySeconds: number;
 }
 
-/** Affected jobs get these recorded seconds even if the ring then falls behind, but at most half of the time. Imports do not show what a
- *  child process runs, so the rotation must go on too. */
+/** Affected jobs get these recorded seconds, or those of the longest job, even if the ring then falls behind. They get at most half of the
+ *  time that way: imports do not show what a child process runs, so the rotation must go on too. */
 const CHANGED_SECONDS_MIN = 600;
 const STEP = 1 / (5 + (Math.sqrt(5) - 1) / 2);
 const RUNS_MAX = 1_000;
@@ -30,9 +30,11 @@ export function orderOf({ jobs, turn, ranking, capacitySeconds }: Rotation): Job
   // Among equals, those go first that the ring would reach last.
   const candidates = [...new Set([...ring.toReversed(), ...jobs])].filter((job) => Number.isFinite(rank(job)));
   const first = new Set<Job>();
+  const longestSeconds = Math.max(0, ...ring.map(({ seconds }) => seconds));
   // The turn starts inside the ring's first job, and ends before a job that does not fit.
-  const ringSeconds = STEP * secondsOf(ring) + (ring[0]?.seconds ?? 0) + Math.max(0, ...ring.map(({ seconds }) => seconds));
-  let restSeconds = Math.max(capacitySeconds - ringSeconds, Math.min(capacitySeconds / 2, CHANGED_SECONDS_MIN));
+  const ringSeconds = STEP * secondsOf(ring) + (ring[0]?.seconds ?? 0) + longestSeconds;
+  const assuredSeconds = Math.min(capacitySeconds / 2, Math.max(CHANGED_SECONDS_MIN, longestSeconds));
+  let restSeconds = Math.max(capacitySeconds - ringSeconds, assuredSeconds);
   for (const job of candidates.sort((left, right) => rank(left) - rank(right))) {
     if (job.seconds > restSeconds) continue;
     restSeconds -= job.seconds;

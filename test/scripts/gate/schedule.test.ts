@@ -105,6 +105,16 @@ t.test("orderOf: everything has changed, the ring still gets its share", async (
   t.ok(before.length > 0 && secondsOf(before) <= 900 / 2);
 });
 
+t.test("orderOf: the longest job goes first when it has changed, if it takes at most half of the time", async (t) => {
+  const path = "test/longest.test.ts";
+  const jobs = [...ROTATED, jobOf(path, 900)];
+  const isFirst = (capacitySeconds) => (turn) =>
+    orderOf({ jobs, turn, ranking: rankingOf([path], new Map()), capacitySeconds })[0] === jobs.at(-1);
+  const turns = [0, 1, 2, 3, 4, 5];
+  t.ok(turns.every(isFirst(1_800)));
+  t.notOk(turns.every(isFirst(1_799)));
+});
+
 t.test("describeRotation: names each task that was left out, and the number of runs", async (t) => {
   const { started } = simulate({ turn: 9 });
   const lines = describeRotation(JOBS, 9, started);
