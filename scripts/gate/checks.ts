@@ -41,7 +41,7 @@ const LARGE_HEAP_SCRIPTS = /\/(tsc|tidy\.ts|simulate\.ts)$/;
 export const LARGE_HEAP_FLAGS = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
 /** CM5: every operation succeeds in one of them, and the first has all modules. */
 const COVERING_SEEDS = "1..3";
-/** A slice takes two to seven minutes. */
+/** A slice takes two to ten minutes. */
 const MUTANT_SLICES = 40;
 /** A change in one of these files or folders selects the checks that rotate as them. */
 const SUBJECTS = {

@@ -46,7 +46,7 @@ export function selectJobs(
 ): Job[] {
   const isWhole = only.length === 0;
   const groups = only.flatMap((part) => CHECK_GROUPS[part]);
-  // The planted bugs take as long as all long tests and pages together. So they rotate apart from those, one slice in each turn.
+  // The planted bugs take two thirds as long as all long tests and pages together. So they rotate apart from those, one slice in each turn.
   const slices = checks.filter(({ group }) => group === "mutants");
   const ofTurn = turn === undefined ? undefined : slices[turn % slices.length];
   const chosenChecks = checks

@@ -12,9 +12,10 @@ import { namesOf, selectJobs } from "../../../scripts/gate/select.ts";
 import { findTestFiles } from "../../../scripts/gate/test_files.ts";
 
 const CORES = 2;
-/** Estimates of what has no row. The installers run beside the quick gate, and start from an empty home folder. */
+/** What has no row. The installers run beside the quick gate, and start from an empty home folder. They took 74 and 96 s on cores that were
+ *  up to 1.55 times as fast as the recorded ones. */
 const NPM_CI_SECONDS = 30;
-const INSTALLERS_SECONDS = 300;
+const INSTALLERS_SECONDS = 150;
 /** Bundling the commands, and filling the compilers' caches in a fresh clone: once for each gate. */
 const WARM_UP_SECONDS = 30;
 const BUDGET_SECONDS = Number(/^budget_seconds=(\d+)$/m.exec(readFileSync(new URL("../../../.ci/run", import.meta.url), "utf8"))[1]);
