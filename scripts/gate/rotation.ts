@@ -16,8 +16,8 @@ export interface Rotation {
   readonly capacitySeconds: number;
 }
 
-/** Affected jobs get these recorded seconds, or those of the longest job, even if the ring then falls behind. They get at most half of the
- *  time that way: imports do not show what a child process runs, so the rotation must go on too. */
+/** Affected jobs get these recorded seconds, or those of the ring's longest job, even if the ring then falls behind. They get at most half
+ *  of the time that way: imports do not show what a child process runs, so the rotation must go on too. */
 const CHANGED_SECONDS_MIN = 600;
 const STEP = 1 / (5 + (Math.sqrt(5) - 1) / 2);
 const RUNS_MAX = 1_000;
