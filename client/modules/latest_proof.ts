@@ -4,8 +4,8 @@
 import type { TableApi } from "../../types/modules/declaration.ts";
 import type { TableClient } from "./interface.ts";
 
-/** If the node has executed another value than the certified one, this waits for a certified state that includes the change. The result
- *  always comes from a proof, so a node that lies can only delay it. */
+/** If the node has executed another value than the certified one, this waits for a certified state that includes the change. The value
+ *  always comes from a proof. A node that lies can hide the change, or make the read fail as "behind", but cannot forge a value. */
 export async function proveLatestEntry<T extends TableApi>(
   table: TableClient<T>,
   key: Parameters<TableClient<T>["prove"]>[0],
