@@ -3,6 +3,7 @@
 
 import { assert } from "./assert.ts";
 import { REVISION_1_CHANGES } from "./revision_1_changes.ts";
+import { REVISION_5_CHANGES } from "./revision_5_changes.ts";
 
 export interface Change {
   readonly revision: number;
@@ -13,7 +14,7 @@ export interface Change {
 }
 
 /** The revision that new chains start with. Declarations, fixtures and seeds of all revisions follow from it. */
-export const LATEST_REVISION: number = 4;
+export const LATEST_REVISION: number = 5;
 
 /** Every revision that a chain can have, from 0. */
 export const REVISIONS: readonly number[] = Array.from({ length: LATEST_REVISION + 1 }, (_, revision) => revision);
@@ -336,6 +337,7 @@ export const CHANGES = {
     modules: ["venue"],
     without: "A thief with an issuer's key can block its replacement for ever, by running the account's totals up to 2^128.",
   },
+  ...REVISION_5_CHANGES,
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;
