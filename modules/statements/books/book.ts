@@ -57,6 +57,8 @@ export interface KnownBook {
   readonly fromMs?: number | undefined;
   /** The book holds every entry up to this time. */
   readonly cutOffMs: number;
+  /** BR26: the bounds that the user has given. Only they leave an entry of either book out of the comparison. */
+  readonly asked?: { readonly fromMs: number | undefined; readonly cutOffMs: number | undefined } | undefined;
   /** Found by the reader between `opening` and `closing`. */
   readonly discrepancies?: readonly Discrepancy[] | undefined;
   /** BR22: why the book may not be in the asset's currency, in the form of an entry's `doubt`. */

@@ -8,7 +8,7 @@ import { type Discrepancy, type Entry, lastMsOf, sumOf, type Uncounted } from ".
 import { type BookContent, type Posting, quoted, type ReadOptions, shortened, textOf, wantedCurrencyOf } from "./reading.ts";
 import { GERMAN_RETURN_CODES, mayBeReturn } from "./returns.ts";
 import { type Booking, entriesIn, joinStatements, type Statement } from "./statements.ts";
-import { referenceOf, type Time, timeOf, unitsOf, valueError } from "./values.ts";
+import { checkZone, referenceOf, type Time, timeOf, unitsOf, valueError } from "./values.ts";
 import { childrenOf, findElements, textAt } from "./xml.ts";
 
 /** The tree of one file, as `xml.ts` describes it. */
@@ -223,6 +223,7 @@ function dateAt(node: unknown, path: readonly string[], position: string, { zone
   const [, local = text, offset] = /^(\d{4}-\d\d-\d\d)(Z|[+-]\d\d:\d\d)$/.exec(text) ?? [];
   const time = /^\d{4}-/.test(text) ? timeOf(local, "dayFirst", offset === undefined ? zone : zoneOf(offset)) : undefined;
   if (time === undefined) throw new InputError(`${position}: ${quoted(text)} is no date (${path.join("/")})`);
+  checkZone({ text, position }, time, zone);
   return time;
 }
 
@@ -233,8 +234,10 @@ const createdOf = ({ node, header, name }: Source, options: Options): Time | und
 function periodOf(
   source: Source,
   { opening, closing, entries }: { readonly opening: unknown; readonly closing: unknown; readonly entries: readonly Entry[] },
-  options: Options,
+  given: Options,
 ): { readonly fromMs: number; readonly cutOffMs: number } {
+  // Banks write the ends of a day as times, so these are read like dates. They make no entry `missing`.
+  const options = { ...given, zone: given.zone ?? UTC };
   const { node, name } = source;
   const [from, to] = ["FrDtTm", "ToDtTm"].map((end) => dateAt(node, ["FrToDt", end], name, options));
   const created = createdOf(source, options);

@@ -17,8 +17,8 @@ export interface Difference {
 }
 
 export interface Comparison {
-  /** `unknown` if a book is; then nothing is compared. `inconclusive` if no entry is matched and none is a break. Otherwise
-   *  differences of `timing` alone leave it `reconciled`. */
+  /** `unknown` if a book is; then nothing is compared. Without a break it is `inconclusive` if an entry is `uncovered`, or if
+   *  none is matched. */
   readonly status: "reconciled" | "breaks" | "inconclusive" | "unknown";
   readonly books: Sides<Book>;
   readonly graceMs: number;
@@ -28,6 +28,9 @@ export interface Comparison {
   readonly reversed: number;
   /** The numbers of entries without a partner from before the other book begins. They are no differences. */
   readonly earlier: Sides<number>;
+  /** BR26: the entries without a partner that are past their grace period, and that the other book does not cover. Each is also among
+   *  `earlier` or `timing`. */
+  readonly uncovered: ReadonlySet<Entry>;
   /** In the order of `BREAK_CLASSES`, and then of time. */
   readonly breaks: readonly Difference[];
   readonly timing: readonly Difference[];
@@ -36,8 +39,9 @@ export interface Comparison {
 export function compare(books: Sides<Book>, { graceMs }: { readonly graceMs: number }): Comparison {
   const { chain, outside } = books;
   const earlier = { chain: 0, outside: 0 };
+  const uncovered = new Set<Entry>();
   if (chain.status === "unknown" || outside.status === "unknown")
-    return { status: "unknown", books, graceMs, matched: 0, reversed: 0, earlier, breaks: [], timing: [] };
+    return { status: "unknown", books, graceMs, matched: 0, reversed: 0, earlier, uncovered, breaks: [], timing: [] };
   const known = { chain, outside };
   const { agreeing, differing, reversed, single, repeated } = match(known, graceMs);
   const [breaks, timing]: [Difference[], Difference[]] = [[], []];
@@ -58,7 +62,10 @@ export function compare(books: Sides<Book>, { graceMs }: { readonly graceMs: num
       const dueMs = dueMsOf(entry, side);
       // BR26: the other book must cover the grace period on both sides of the entry.
       const isCovered = fromMs <= entry.timeMs - graceMs && dueMs <= cutOffMs;
-      if (lastMsOf(entry) < fromMs) earlier[side]++;
+      const isEarlier = lastMsOf(entry) < fromMs;
+      const isUndecided = isEarlier || (!isCovered && !repeated.has(entry));
+      if (isUndecided && dueMs <= latestMs && isAsked(entry, outside)) uncovered.add(entry);
+      if (isEarlier) earlier[side]++;
       else if (repeated.has(entry)) add("duplicate", { [side]: entry }, { isDue: dueMs <= latestMs });
       else add(side === "chain" ? "unexpected" : "missing", { [side]: entry }, { isDue: isCovered });
     }
@@ -69,16 +76,20 @@ export function compare(books: Sides<Book>, { graceMs }: { readonly graceMs: num
   breaks.sort((a, b) => timeOf(a) - timeOf(b));
   const ordered = BREAK_CLASSES.flatMap((name) => breaks.filter((each) => each.class === name));
   return {
-    status: breaks.length > 0 ? "breaks" : agreeing.length > 0 ? "reconciled" : "inconclusive",
+    status: breaks.length > 0 ? "breaks" : agreeing.length > 0 && uncovered.size === 0 ? "reconciled" : "inconclusive",
     books,
     graceMs,
     matched: agreeing.length,
     reversed,
     earlier,
+    uncovered,
     breaks: ordered,
     timing,
   };
 }
+
+const isAsked = (entry: Entry, { asked }: KnownBook): boolean =>
+  lastMsOf(entry) >= (asked?.fromMs ?? -Infinity) && entry.timeMs <= (asked?.cutOffMs ?? Infinity);
 
 /** Those that the reader found say where the book goes wrong, so the closing balance is not reported beside them. */
 function discrepanciesOf({ entries, opening, closing, unlisted = 0n, discrepancies = [] }: KnownBook): readonly Discrepancy[] {

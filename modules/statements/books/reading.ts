@@ -27,7 +27,7 @@ export interface ReadOptions {
   readonly debitWords?: string | undefined;
   /** An amount of 1 in a table is 10^scale of the currency. Default: what the table says, or 0. */
   readonly scale?: number | undefined;
-  /** Of the times that name none. Default: UTC. */
+  /** Of the times that name none. Without it, such a time stops the book, and a date is a day in UTC. */
   readonly zone?: Zone | undefined;
 }
 

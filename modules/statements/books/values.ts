@@ -69,13 +69,13 @@ export function amountReaderOf(values: readonly Value[], options: ReadOptions): 
   };
 }
 
+const UNIX_TIME = /^1\d{9}(\d{3}|\.\d+)?$/;
 const GERMAN_MONTHS: Readonly<Record<string, string>> = { mär: "mar", mrz: "mar", mai: "may", okt: "oct", dez: "dec" };
 
 /** Undefined if the text is no date in this order. `given` is the zone of a text that names none. */
 export function timeOf(text: string, order: DateOrder, given: Zone = UTC): Time | undefined {
   if (text.length > VALUE_CHARACTERS_MAX) return undefined;
-  if (/^1\d{9}(\d{3}|\.\d+)?$/.test(text))
-    return { timeMs: Math.round(Number(text) * (/^\d{13}$/.test(text) ? 1 : 1_000)), isWholeDay: false };
+  if (UNIX_TIME.test(text)) return { timeMs: Math.round(Number(text) * (/^\d{13}$/.test(text) ? 1 : 1_000)), isWholeDay: false };
   const days = /^\d{5}([.,]\d+)?$/.test(text) ? Number(text.replace(",", ".")) : 0;
   if (days >= SERIAL_DAYS.of1970 && days < SERIAL_DAYS.of2100)
     return timeIn(given, { localMs: Math.round((days - SERIAL_DAYS.of1970) * 86_400) * 1_000, isWholeDay: Number.isInteger(days) });
@@ -97,6 +97,13 @@ function timeIn(zone: Zone, { localMs, isWholeDay }: { readonly localMs: number;
   return { timeMs, isWholeDay, day: { localMs, lastMs: dayAt(timeMs, zone).lastMs } };
 }
 
+/** BR90: the zone of a time of day is never guessed. `time` is what `value` was read as, in the zone `given`. Throws InputError. */
+export function checkZone(value: Value, time: Time, given: Zone | undefined): void {
+  if (given !== undefined || time.isWholeDay === true || UNIX_TIME.test(value.text)) return;
+  if (splitZone(value.text.replace(/\s+/g, " ")).zone === undefined)
+    throw valueError(value, "names no time zone; add --time-zone, as in --time-zone Europe/Berlin or --time-zone UTC");
+}
+
 export const isTime = (text: string): boolean => (timeOf(text, "dayFirst") ?? timeOf(text, "monthFirst")) !== undefined;
 
 /** Reads the times of one table. `values` are all of them: one that has only one reading decides the order for the others. */
@@ -114,6 +121,7 @@ export function timeReaderOf(values: readonly Value[], { dateOrder }: ReadOption
     if (time === undefined) throw valueError(value, "is no date; write it as 2026-01-31 or 2026-01-31T09:30:00Z");
     if (order === undefined && !/^\d{4}/.test(value.text) && time.timeMs !== timeOf(value.text, "monthFirst", zone)?.timeMs)
       throw valueError(value, "may have the day or the month first; add --date-order dmy or --date-order mdy");
+    checkZone(value, time, zone);
     return time;
   };
 }

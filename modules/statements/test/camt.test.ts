@@ -142,6 +142,8 @@ t.test("BR28: notifications are checked by their totals, and give way to stateme
   const header = "<GrpHdr><CreDtTm>2026-01-07T10:00:00Z</CreDtTm><MsgPgntn><PgNb>1</PgNb><LastPgInd>false</LastPgInd></MsgPgntn></GrpHdr>";
   const undated = await read(notification.replace(/<BookgDt>.*<\/BookgDt>/, "").replace("<Ntfctn>", `${header}<Ntfctn>`));
   t.equal(undated.entries[0].timeMs, Date.UTC(2026, 0, 7, 10));
+  const local = notification.replace(/<BookgDt>.*<\/BookgDt>/, "<BookgDt><DtTm>2026-01-07T10:00:00</DtTm></BookgDt>");
+  t.match(await read(local), { status: "unknown", reason: /entry 1: .* names no time zone; add --time-zone/ });
   t.match(undated.notes, [/page that follows notification 1 is missing/, /may not list every entry/]);
   const both = await read(camtFile(dayOf(1)) + notification);
   t.strictSame([figuresOf(both), repairsFor(both)], ["100:1", ["its reference also occurs in the other direction"]]);

@@ -9,6 +9,7 @@ import { fc } from "../../../test/support/seeded.ts";
 import { parseCsv } from "../../../types/csv/csv.ts";
 import { DAY_MS, sumOf } from "../books/book.ts";
 import { compare } from "../books/compare.ts";
+import { readBook } from "../commands/books/read_book.ts";
 import { checkReportPath, reportOf, writeReport } from "../commands/books/report.ts";
 import { reportCsv, reportHtml, reportText } from "../commands/books/report_formats.ts";
 import { bookOf, EUR, partyOf, START_MS } from "./books.ts";
@@ -103,6 +104,35 @@ t.test("BR26: a break needs the other book to cover the grace period on both sid
   t.same(found(monthly, [entry("o", 50_010, -5)], { outside: { fromMs: at(45_000) } }), [], "an earlier entry takes no partner");
   const young = { chain: { cutOffMs: at(10) }, outside: { cutOffMs: at(10) } };
   t.same(found([entry("c", 10, 5, { reference: 1 })], [entry("o", 10, 6, { reference: 1 })], young), ["timing amount c o"]);
+});
+
+t.test("BR26: what only one book covers is inconclusive after its grace period, unless the user has left it out", async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "sealstone-book-"));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, "bank.csv");
+  writeFileSync(path, "time,amount,reference\n2026-01-02T12:00:00Z,-0.05,1\n");
+  const paid = entry("paid", 2_160, -5, { reference: 1 });
+  async function reportFor(minutes, flags = {}) {
+    const chain = bookOf([paid, entry("theft", minutes, -900)], { cutOffMs: at(9_000) });
+    const outside = await readBook(path, { asset: EUR, ...flags });
+    return reportOf(compare({ chain, outside }, { graceMs }), { account: "a", asset: EUR });
+  }
+  const cases = [
+    ["after the last row", 4_000, {}, "inconclusive"],
+    ["before the first row", 100, {}, "inconclusive"],
+    ["at the edge of the period", 2_879.5, { cutOff: "2026-01-02" }, "inconclusive"],
+    ["before the first row, with only an end given", 100, { cutOff: "2026-01-02" }, "inconclusive"],
+    ["within the grace period", 8_999.5, {}, "reconciled"],
+    ["after the given end", 4_000, { cutOff: "2026-01-02" }, "reconciled"],
+    ["before the given start", 100, { from: "2026-01-02" }, "reconciled"],
+    ["within the given period", 4_000, { cutOff: "2026-01-05" }, "breaks"],
+  ];
+  for (const [name, minutes, flags, status] of cases) t.equal((await reportFor(minutes, flags)).status, status, name);
+  const text = reportText(await reportFor(4_000));
+  for (const part of ["which ends too early to tell", "--cut-off", "Inconclusive, since 1 entry could not be compared"])
+    t.match(text, part);
+  const outside = bookOf([paid, entry("before the account was watched", 0, -7)]);
+  t.equal(compare({ chain: bookOf([paid], { fromMs: at(60) }), outside }, { graceMs }).status, "inconclusive");
 });
 
 t.test("BR16: an unknown book is no break, and each format says why it is unknown", async (t) => {

@@ -139,6 +139,18 @@ t.test("BR90: a zone counts wherever it is stated", async (t) => {
   t.hasStrict(read(forms[0][0]), { fromMs: Date.UTC(2025, 11, 31, 8), cutOffMs: Date.UTC(2026, 0, 1, 8) - 1 });
 });
 
+t.test("BR90: a time without a zone stops the book, and the message names --time-zone", async (t) => {
+  const tables = ["Date,Amount\n@ 09:30,1", "Date,Amount\n@T09:30:00,1", "Date,Time,Amount\n@,9:30 AM,1", "Date,Amount\n46027.39583333,1"];
+  for (const text of tables) {
+    t.throws(() => read(text), /line 2: .* names no time zone; add --time-zone/, text);
+    t.equal(read(text, { timeZone: "Europe/Berlin" }).entries[0].timeMs, Date.UTC(2026, 0, 5, 8, 30), text);
+    t.equal(read(text, { timeZone: "UTC" }).entries[0].timeMs, Date.UTC(2026, 0, 5, 9, 30), text);
+  }
+  t.throws(() => read("Date,TZ,Amount\n@ 09:30,CET,1\n@ 09:40,,1"), /line 3: .* names no time zone/);
+  for (const time of ["@T09:30Z", "1767605400"]) t.equal(read(`Date,Amount\n${time},1`).entries[0].timeMs, Date.UTC(2026, 0, 5, 9, 30));
+  t.throws(() => bookOptionsOf({ asset: USD, cutOff: "2026-01-05T09:30" }), /--cut-off: .* names no time zone/);
+});
+
 t.test("BR26: days, grace and periods across daylight saving, a leap day, and the ends of a month and a year", async (t) => {
   const days = [
     ["2026-03-29", "Europe/Berlin", "2026-03-28T23:00Z", 23],

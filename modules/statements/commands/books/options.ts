@@ -1,13 +1,13 @@
 /** The flags that say how an outside book is read. */
 
 import { type Command, Option } from "commander";
-import { usageFailure } from "../../../../node/command/failure.ts";
+import { messageOf, usageFailure } from "../../../../node/command/failure.ts";
 import { InputError } from "../../../../types/assets/units.ts";
 import { fixedZoneOf, type Zone, zoneOf } from "../../../../types/csv/zones.ts";
 import { lastMsOf } from "../../books/book.ts";
 import { parseColumnChoice } from "../../books/columns.ts";
 import { type BookAsset, quoted, type ReadOptions } from "../../books/reading.ts";
-import { timeOf } from "../../books/values.ts";
+import { checkZone, timeOf } from "../../books/values.ts";
 
 export interface BookFlags {
   readonly database?: string | undefined;
@@ -63,7 +63,7 @@ export const addBookOptions = (command: Command): Command =>
     .addOption(new Option("--decimal-mark <mark>", "what stands before the decimals in a CSV file").choices(["point", "comma"]))
     .addOption(new Option("--date-order <order>", "whether 01/02/2026 begins with the day or the month").choices(["dmy", "mdy"]))
     .option("--encoding <name>", "the encoding of a file that is not in Unicode, such as windows-1250")
-    .option("--utc-offset <offset>", "the zone of the book's times that name none, such as +01:00; default: UTC")
+    .option("--utc-offset <offset>", "the zone of the book's times that name none, such as +01:00")
     .option("--time-zone <name>", "the same for a zone with daylight saving time, such as Europe/Berlin")
     .addOption(new Option("--unsigned <direction>", "the direction of amounts that have no sign").choices(["credit", "debit"]))
     .option("--debit-words <words>", "more words of a direction column that mean a debit, such as payout,fee; other rows are credits")
@@ -80,9 +80,14 @@ export function bookOptionsOf(flags: BookFlags & { readonly asset: BookAsset }):
   const [fromMs, cutOffMs] = (["from", "cutOff"] as const).map((name) => {
     const text = flags[name];
     if (text === undefined) return undefined;
+    const flag = name === "from" ? "--from" : "--cut-off";
     const time = /^\d{4}-/.test(text) ? timeOf(text, "dayFirst", zone) : undefined;
-    if (time === undefined)
-      throw usageFailure(`${name === "from" ? "--from" : "--cut-off"} takes 2026-01-31 or 2026-01-31T09:30:00Z, not ${quoted(text)}`);
+    if (time === undefined) throw usageFailure(`${flag} takes 2026-01-31 or 2026-01-31T09:30:00Z, not ${quoted(text)}`);
+    try {
+      checkZone({ text, position: flag }, time, zone);
+    } catch (error) {
+      throw usageFailure(messageOf(error));
+    }
     return name === "cutOff" && !text.includes(":") ? lastMsOf(time) : time.timeMs;
   });
   if ((fromMs ?? -Infinity) > (cutOffMs ?? Infinity)) throw usageFailure("--from is after --cut-off");

@@ -18,7 +18,8 @@ export async function readBook(source: string, flags: BookFlags & { readonly ass
   try {
     const content = source.startsWith("pg:") ? await readView(source.slice(3), flags.database, options) : await readPath(source, options);
     const cutOffMs = options.cutOffMs === undefined ? content.cutOffMs : Math.min(options.cutOffMs, startMs);
-    const period = { fromMs: options.fromMs ?? content.fromMs, cutOffMs };
+    const asked = { fromMs: options.fromMs, cutOffMs: options.cutOffMs };
+    const period = { fromMs: options.fromMs ?? content.fromMs, cutOffMs, asked };
     return { status: "known", name: source, ...(flags.opposite === true ? oppositeOf(content) : content), ...period };
   } catch (error) {
     if (error instanceof InputError) return { status: "unknown", name: source, reason: error.message };

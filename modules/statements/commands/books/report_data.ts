@@ -65,6 +65,7 @@ export interface ReportContext {
 }
 
 const DIFFERENCES_MAX = 200_000;
+const COVER_ADVICE = "Give a book that covers them, or say with --from and --cut-off for which period this one is complete.";
 const BOOK_NAMES: Sides<string> = { chain: "the chain", outside: "the outside book" };
 
 export const plural = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
@@ -103,13 +104,14 @@ export function reportOf(comparison: Comparison, context: ReportContext): Report
   };
 }
 
-function summaryOf({ status, books, breaks }: Comparison, counts: Report["counts"]): string {
+function summaryOf({ status, books, breaks, uncovered }: Comparison, counts: Report["counts"]): string {
   if (status === "unknown") {
     const unknown = (["chain", "outside"] as const).filter((side) => books[side].status === "unknown");
     return `Nothing was compared: ${unknown.map((side) => `${BOOK_NAMES[side]} is unknown`).join(", and ")}.`;
   }
   const classes = BREAK_CLASSES.filter((name) => counts[name] > 0).map((name) => `${counts[name]} ${name}`);
-  const result = status === "inconclusive" ? "Inconclusive, since no entry could be compared" : "No breaks";
+  const lacking = uncovered.size === 0 ? "no entry could" : `${plural(uncovered.size, "entry", "entries")} could not`;
+  const result = status === "inconclusive" ? `Inconclusive, since ${lacking} be compared` : "No breaks";
   return `${[
     breaks.length === 0 ? result : `${plural(breaks.length, "break")} (${classes.join(", ")})`,
     `${counts.matched} matched`,
@@ -119,7 +121,7 @@ function summaryOf({ status, books, breaks }: Comparison, counts: Report["counts
   ].join(", ")}.`;
 }
 
-function bookOf({ books, earlier, reversed }: Comparison, side: Side, { asset }: ReportContext): ReportedBook {
+function bookOf({ books, earlier, reversed, uncovered }: Comparison, side: Side, { asset }: ReportContext): ReportedBook {
   const book = books[side];
   if (book.status === "unknown") return { status: book.status, name: book.name, reason: book.reason, notes: [] };
   const [opening, closing] = [book.opening, book.closing].map((units) =>
@@ -128,6 +130,7 @@ function bookOf({ books, earlier, reversed }: Comparison, side: Side, { asset }:
   const notes = [...(book.notes ?? [])];
   if (earlier[side] > 0) notes.push(`Entries not compared, since ${BOOK_NAMES[otherSideOf(side)]} begins after them: ${earlier[side]}.`);
   if (side === "outside" && reversed > 0) notes.push(`Entries that it reversed, and that the chain does not have: ${reversed}.`);
+  if (side === "outside" && uncovered.size > 0) notes.push(`Entries that only one book covers: ${uncovered.size}. ${COVER_ADVICE}`);
   const from = book.fromMs === undefined ? undefined : timeTextOf(book.fromMs);
   const { status, name, entries, proof } = book;
   return { status, name, entries: entries.length, from, cutOff: timeTextOf(book.cutOffMs), opening, closing, notes, proof };
@@ -140,7 +143,7 @@ function entryOf(entry: Entry, { asset }: ReportContext): ReportedEntry {
   return { position, id, time, amount, reference: entry.reference?.toString(), counterparty, text, proof };
 }
 
-function explanationOf(difference: Difference, { books, graceMs }: Comparison, { asset }: ReportContext): string {
+function explanationOf(difference: Difference, { books, graceMs, uncovered }: Comparison, { asset }: ReportContext): string {
   const { chain, outside, discrepancy } = difference;
   const shown = (units = 0n): string => formatUnits(units, asset.decimals);
   if (discrepancy !== undefined) {
@@ -157,5 +160,6 @@ function explanationOf(difference: Difference, { books, graceMs }: Comparison, {
   if (difference.class !== "timing") return lacks;
   const book = books[other];
   const isAtStart = book.status === "known" && ((chain ?? outside)?.timeMs ?? 0) - graceMs < (book.fromMs ?? -Infinity);
-  return isAtStart ? `${lacks}, but may be from before its start` : `${lacks} yet`;
+  if (isAtStart) return `${lacks}, but may be from before its start`;
+  return uncovered.has((chain ?? outside) as Entry) ? `${lacks}, which ends too early to tell` : `${lacks} yet`;
 }
