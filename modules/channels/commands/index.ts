@@ -25,8 +25,8 @@ export const commands: ModuleCommands = {
     "channel close": ["channel close 1 --from 1", "channel close 1 --no-wait --store provider.sqlite --seed-file maker.seed"],
     "channel show": ["channel show 1", "channel show 1 --from 1", "channel show --account 1"],
     "channel serve": [
-      'channel serve BTC/USD --bid 64990 --ask 65010 --deposit "1 BTC" --from 0',
-      "channel serve USD --seed-file shop.seed",
+      'channel serve BTC/USD --bid 64990 --ask 65010 --deposit "1 BTC" --account 1 --from 0',
+      "channel serve USD --anybody --seed-file shop.seed",
     ],
     "channel watch": ["channel watch --from 2", "channel watch --account ACCOUNT --chain CHAIN_ID --seed-file tower.seed"],
   },

@@ -17,7 +17,7 @@ import { CHANNELS_MAX_DEFAULT } from "../client/served.ts";
 import type { TowerEvent } from "../client/tower.ts";
 import { type Choice, repeated, usingStore, withStore } from "./options.ts";
 import { type ChannelPrices, parsePrices } from "./prices.ts";
-import { type RunningService, type ServiceSettings, startProvider, startTower } from "./services.ts";
+import { namesClients, type RunningService, type ServiceSettings, startProvider, startTower } from "./services.ts";
 
 interface ServiceChoice extends Choice, MetricsChoice {
   readonly host: string;
@@ -27,7 +27,11 @@ interface ServiceChoice extends Choice, MetricsChoice {
   readonly otherNode?: readonly string[];
 }
 
-type ServeChoice = ServiceChoice & ChannelPrices & { readonly deposit?: readonly string[]; readonly tower?: readonly string[] };
+interface ServeChoice extends ServiceChoice, ChannelPrices {
+  readonly anybody?: boolean;
+  readonly deposit?: readonly string[];
+  readonly tower?: readonly string[];
+}
 
 const CHANNELS_MAX = 100_000;
 
@@ -36,7 +40,7 @@ const withListener = (command: Command, port: string): Command =>
     .option("--other-node <url>", "a further node of the chain, for when the first fails; may be repeated", repeated)
     .option("--host <address>", "listen here; there is no TLS", "127.0.0.1")
     .option("--port <port>", "0 takes a free one", port)
-    .option("--account <account>", "serve only channels of this account; may be repeated (default: of all)", repeated)
+    .option("--account <account>", "serve only channels of this account; may be repeated", repeated)
     .addOption(metricsOption())
     .option("--channels-max <count>", `serve at most so many channels (default: ${CHANNELS_MAX_DEFAULT})`);
 
@@ -45,6 +49,7 @@ export function addServiceCommands(parent: Command): void {
     .summary("run a provider")
     .description("Join channels, take payments, quote, overrule old states and collect, until SIGINT or SIGTERM.")
     .argument("<assets>", "two symbols such as BTC/USD, or one for payments alone")
+    .option("--anybody", "in place of --account: serve every account, each of which can lock a deposit and cost you fees")
     .option("--bid <price>", "buy the first asset at this price in the second")
     .option("--ask <price>", "sell it at this price")
     .option("--deposit <amount>", 'what you put into each channel, such as "1 BTC"; once for each asset', repeated)
@@ -59,14 +64,24 @@ export function addServiceCommands(parent: Command): void {
 }
 
 function serve(pair: string, choice: ServeChoice): Promise<void> {
-  const { bid, ask, deposit, tower: towers } = choice;
+  const { bid, ask, anybody, deposit, tower: towers } = choice;
   const names = pair.split("/");
   if (names.length > 2) throw usageFailure(`give two symbols such as BTC/USD, or one, not ${JSON.stringify(pair)}`);
+  if (!namesClients({ accounts: choice.account, anybody }))
+    throw usageFailure("give either --account for each client, or --anybody, which lets anybody lock your deposits and cost you fees");
   return runService("Serving", choice, async (settings) => {
     parsePrices({ bid, ask });
     const assets = await Promise.all(names.map((name) => settings.client.asset(name)));
     const prices = (bid ?? ask) === undefined ? undefined : () => ({ bid, ask });
-    return startProvider({ ...settings, assets: names, deposit, towers, prices, onEvent: (event) => print(event, assets, choice) });
+    return startProvider({
+      ...settings,
+      assets: names,
+      anybody,
+      deposit,
+      towers,
+      prices,
+      onEvent: (event) => print(event, assets, choice),
+    });
   });
 }
 

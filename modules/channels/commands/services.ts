@@ -31,7 +31,7 @@ export interface ServiceSettings {
   readonly host?: string | undefined;
   /** Default: a free one. */
   readonly port?: number | undefined;
-  /** Serves only channels of these accounts. Default: of all. */
+  /** Serves only channels of these accounts. A tower serves all by default. */
   readonly accounts?: readonly string[] | undefined;
   /** Default: 1,000. */
   readonly channelsMax?: number | undefined;
@@ -41,6 +41,8 @@ export interface ServiceSettings {
 export interface ProviderSettings extends ServiceSettings {
   /** Two symbols, such as ["BTC", "USD"], or one for payments alone. */
   readonly assets: readonly (string | number)[];
+  /** In place of `accounts`. Anybody can then lock its deposit and cost it fees. */
+  readonly anybody?: boolean | undefined;
   /** What it puts into each channel that it joins. Default: nothing. */
   readonly deposit?: AmountInput | readonly AmountInput[] | undefined;
   /** Is asked for each quote, which then binds the provider for five seconds. Undefined declines. */
@@ -64,11 +66,16 @@ export interface RunningService {
 const SHARED_KEYS = ["client", "store", "host", "port", "accounts", "channelsMax", "onEvent"];
 const [TICK_MS, DAY_MS] = [100, 86_400_000];
 
+/** A provider locks its deposit and pays fees for each channel that it joins, so its owner must say whom it serves. */
+export const namesClients = ({ accounts, anybody }: Pick<ProviderSettings, "accounts" | "anybody">): boolean =>
+  (accounts !== undefined) !== (anybody === true);
+
 /** Joins the channels that clients open, takes their payments, quotes, and overrules old states. Throws ClientError, or the error of the
  *  listener. */
 export async function startProvider(settings: ProviderSettings): Promise<RunningService> {
-  const keys = [...SHARED_KEYS, "assets", "deposit", "prices", "quote", "towers", "periodMsMax"];
-  checkKeys(settings, keys, 'startProvider({ client, store, assets: ["BTC", "USD"] })');
+  const keys = [...SHARED_KEYS, "assets", "anybody", "deposit", "prices", "quote", "towers", "periodMsMax"];
+  checkKeys(settings, keys, 'startProvider({ client, store, accounts, assets: ["BTC", "USD"] })');
+  if (!namesClients(settings)) throw inputError("Give either the `accounts` that the provider serves, or `anybody: true`.");
   const { client, prices, onEvent, channelsMax } = settings;
   const { ports, accounts, periodMsMin } = await prepare(settings);
   const named = Array.isArray(settings.assets) ? (settings.assets as ProviderSettings["assets"]) : [];

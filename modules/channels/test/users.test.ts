@@ -105,10 +105,24 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     t.same(textsOf((await own.close(channel, { store: empty }).finally(() => empty.close())).client), ["0 ETH", "5000 USD"]);
   });
 
+  t.test("a provider does not start until it is told whom it serves", async (t) => {
+    for (const flags of [[], ["--anybody", "--account", "1"]])
+      t.match(await run(0, "serve", "USD", "--port", "0", ...flags), { code: 1, stderr: /either --account .* or --anybody/ });
+    for (const whom of [{}, { anybody: false }, { anybody: true, accounts }])
+      await t.rejects(startProvider({ client: clientOf(0), store, assets: ["USD"], ...whom }), { message: /`anybody: true`/ });
+  });
+
   t.test("CH14: a provider does not lock the money that it needs for the fees of disputes", async (t) => {
     const [client, errors] = [clientOf(5), []];
     const deposit = { asset: "USD", units: (await client.balance()).units - 1n };
-    const poor = await startProvider({ client, store, assets: ["USD"], deposit, onEvent: ({ message }) => errors.push(message) });
+    const poor = await startProvider({
+      client,
+      store,
+      assets: ["USD"],
+      anybody: true,
+      deposit,
+      onEvent: ({ message }) => errors.push(message),
+    });
     await t.rejects(clientOf(6).channels.open({ ...opening, provider: poor.url }), { reason: "notJoined" });
     await poor.stop();
     t.match(errors, [/too little would be left for fees/]);

@@ -127,7 +127,7 @@ export async function startChannels({ updates, staleClose }: ChannelSettings, co
 /** The provider, and the one store that all its clients share. */
 async function startVenue(client: Client, directory: string) {
   const [store, own] = [openChannelStore(join(directory, "clients.sqlite")), openChannelStore(join(directory, "provider.sqlite"))];
-  const provider = await startProvider({ client, store: own, assets: ASSETS, deposit: DEPOSIT, prices: () => PRICES });
+  const provider = await startProvider({ client, store: own, assets: ASSETS, anybody: true, deposit: DEPOSIT, prices: () => PRICES });
   const stop = (): Promise<void> =>
     provider.stop().finally(() => {
       for (const each of [store, own]) each.close();

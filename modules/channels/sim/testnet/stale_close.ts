@@ -85,7 +85,7 @@ async function cheat(
 ) {
   const { cheater, asset, store, start, signal } = run;
   const tower = await start("tower", "watch");
-  const provider = await start("victim", "serve", `${asset}`, "--tower", tower.url);
+  const provider = await start("victim", "serve", `${asset}`, "--anybody", "--tower", tower.url);
   const chain = await chainOf(cheater);
   const opening = { provider: provider.url, deposit: { asset, units: DEPOSIT }, store, suite: nativeSuite };
   const channel = await cheater.use(channels).channels.open(opening);
@@ -113,7 +113,7 @@ async function cheat(
   await restoreVictim(run, { chain, number, firm: old });
   // CH16: where the chain has the content, the tower is gone too.
   if (await chain.takesContent()) await restarted.kill();
-  await start("victim", "serve", `${asset}`, "--tower", restarted.url);
+  await start("victim", "serve", `${asset}`, "--anybody", "--tower", restarted.url);
   // The cheater has the newest state too, and must not settle in the victim's place.
   await until(signal, async () => (await chain.prove(number, 0)).record?.phase !== "closing");
   const outcome = await channel.follow({ signal: AbortSignal.any([signal, AbortSignal.timeout(WAIT_MS_MAX)]) });
