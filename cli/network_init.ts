@@ -31,7 +31,6 @@ import type { AccountId } from "../types/ids.ts";
 import { markets as marketsApi } from "../types/markets/declaration.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
 import { isModuleAccountId } from "../types/modules/table_layout.ts";
-import { LATEST_REVISION } from "../types/revisions.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
 import { roundTripMsOf } from "./network_timing.ts";
@@ -88,7 +87,6 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
         modules,
         applicationFile,
         ...chosen,
-        defaultRevision: LATEST_REVISION,
       }),
     roundTripMs,
     accountFiles: chain.files,

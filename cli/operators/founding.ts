@@ -75,7 +75,6 @@ export async function assemble(files: readonly string[], options: FoundingOption
     modules,
     applicationFile: options.application,
     ...chosen,
-    defaultRevision: LATEST_REVISION,
   });
   return { venue, operators, genesis };
 }

@@ -1,12 +1,14 @@
 /** Reads the template from which `genesis` makes a genesis. */
 
 import * as z from "zod";
+import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { baseVersionOf } from "../../types/modules/base_version.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import { venue } from "../../types/venue/venue.ts";
 import { usageFailure } from "../command/failure.ts";
 import {
   ASSETS_ABOUT,
@@ -25,6 +27,7 @@ import {
   strict,
   timeMs,
 } from "./genesis_file.ts";
+import { hasEarlierDefaults } from "./genesis_revision.ts";
 import { resolveVenue, templateAsset, templateBalances, templateMarkets, templateRegistrar } from "./genesis_venue.ts";
 import { describeIssues, readJsonFile, type Warn } from "./json_file.ts";
 import { type PlannableEntry, plannableOf } from "./named_modules.ts";
@@ -70,7 +73,7 @@ interface TemplateContext {
   readonly modules?: readonly PlannableEntry[];
   /** May add defaults to the JSON before it is validated. */
   readonly complete?: (json: unknown) => unknown;
-  /** UP17: modules without a version get the latest. Otherwise the template keeps its chain id from release to release. */
+  /** UP17: modules without a version get the latest of the revision. By default they do, unless the revision has earlier defaults. */
   readonly isLatest?: boolean;
   /** The chosen one, which limits the latest versions. */
   readonly revision?: number | undefined;
@@ -80,7 +83,7 @@ interface TemplateContext {
 export async function readTemplate(
   path: string,
   warn: Warn,
-  { modules = [], complete = (json) => json, isLatest = false, revision }: TemplateContext = {},
+  { modules = [], complete = (json) => json, revision, isLatest = !hasEarlierDefaults(revision) }: TemplateContext = {},
 ): Promise<GenesisTemplate> {
   const json = await readJsonFile(path, "template", z.unknown(), warn);
   const parse = (given: unknown) => genesisTemplateSchema.safeParse(complete(given));
@@ -90,12 +93,11 @@ export async function readTemplate(
     const { data } = parse(rest);
     return data === undefined ? NO_NAMES : { ...namesOfGenesis(data), feeds: [] };
   }
-  const parsed = parse(
-    hasNamedModules(json) ? await withEncodedPlan(json, { path, entries: modules, names: namesWithoutPlan(json) }) : json,
-  );
+  const encoded = hasNamedModules(json) ? await withEncodedPlan(json, { path, entries: modules, names: namesWithoutPlan(json) }) : json;
+  const parsed = parse(encoded);
   if (!parsed.success) throw failureOf(parsed.error);
   const { modules: entries = [], ...resolved } = parsed.data;
-  const plain = isLatest && isRecord(json) && json.plan === undefined ? withLatestVersions(resolved, modules, revision) : resolved;
+  const plain = isLatest ? withImpliedVersions(resolved, chosenVersionsOf(encoded), { modules, revision }) : resolved;
   const plannable = entries.length === 0 ? [] : await plannableOf(modules);
   const { chain: template, mistakes } =
     entries.length === 0 ? { chain: plain, mistakes: [] } : withNamedModules(plain, { entries, modules: plannable, isLatest, revision });
@@ -105,15 +107,16 @@ export async function readTemplate(
     const warning = plannable.findLast(({ api }) => api.name === name)?.planForm?.warningOf?.(Object(parameters), names);
     if (warning !== undefined) warn(`template ${path}: ${name}: ${warning}.`);
   }
-  for (const { name } of entries.filter(({ version }) => version === undefined)) {
+  const hasSigners = isRecord(json) && isRecord(json.markets) && json.markets.signers !== undefined;
+  const unversioned = entries.filter(({ version }) => version === undefined).map(({ name }) => name);
+  for (const name of [...(hasSigners ? [venue.name] : []), ...unversioned]) {
     const latest = modules.findLast(({ api }) => api.name === name)?.api;
     const version = template.plan?.modules.find(({ id }) => id === latest?.id)?.version;
     if (latest === undefined || version === undefined) continue;
     const base = baseVersionOf(latest);
-    if (!isLatest && version > base)
-      warn(`template ${path}: ${name} begins in version ${version}. To repeat a genesis of release 0.4.0, give it "version": ${base}.`);
-    if (version >= latestAt(latest, revision).version) continue;
-    warn(`template ${path}: ${name} begins in version ${version}. Give it "version": ${latest.version}, unless the chain id must stay.`);
+    const begins = `template ${path}: ${name} begins in version ${version}.`;
+    if (!isLatest && version > base) warn(`${begins} To repeat a genesis of release 0.4.0, give it "version": ${base}.`);
+    if (version < latestAt(latest, revision).version) warn(`${begins} Leave out --revision for the latest, unless the chain id must stay.`);
   }
   const { timeMs = 0 } = template;
   for (const { unit, ms } of OTHER_UNITS) {
@@ -124,6 +127,29 @@ export async function readTemplate(
     );
   }
   return template;
+}
+
+/** What the template itself has decided: the modules of its `plan`, and whether `markets` names a version. */
+function chosenVersionsOf(json: unknown): { readonly planned: readonly number[] | undefined; readonly hasMarketsVersion: boolean } {
+  const { plan, markets } = isRecord(json) ? json : ({} as Readonly<Record<string, unknown>>);
+  return {
+    planned: planSchema
+      .optional()
+      .parse(plan)
+      ?.modules.map(({ id }) => id),
+    hasMarketsVersion: isRecord(markets) && markets.version !== undefined,
+  };
+}
+
+/** UP17: gives the latest versions to the modules that the template's own keys bring, such as `markets.signers`. */
+function withImpliedVersions(
+  template: GenesisTemplate,
+  { planned, hasMarketsVersion }: ReturnType<typeof chosenVersionsOf>,
+  { modules, revision }: { readonly modules: readonly PlannableEntry[]; readonly revision: number | undefined },
+): GenesisTemplate {
+  if (hasEarlierDefaults(revision)) return planned === undefined ? withLatestVersions(template, modules, revision) : template;
+  const implied = modules.filter(({ api }) => !planned?.includes(api.id));
+  return withLatestVersions(hasMarketsVersion ? template : withLatestMarkets(template), implied, revision);
 }
 
 const OTHER_UNITS = [

@@ -71,7 +71,7 @@ export const templateBalances = z
 export const templateMarkets = strict({
   ...strict(marketsFields).partial().shape,
   venue: marketsFields.venue,
-  version: integer(1, 2).optional().describe("The version of the rules. By default 2, but 1 in a genesis that has no plan otherwise."),
+  version: integer(1, 2).optional().describe("The version of the rules. By default the latest."),
   signers: venueKeysSchema.optional().describe("Puts the venue's powers under several keys and a delay. It activates the module `venue`."),
   fees: z
     .array(
@@ -123,7 +123,7 @@ type At = <T>(path: readonly (string | number)[], convert: () => T) => T | undef
 /** About ten times the default cost of an account. */
 const DEFAULT_MARKETS = { subaccountFee: 10_000n, ...DEFAULT_MARKET_FIGURES };
 
-/** A template without symbols, `fees` and `list` gives what it always gave, so its chain id stays. */
+/** Gives the versions that repeat an earlier chain id. `readTemplate` raises them for a new chain (UP17). */
 export function resolveVenue(template: VenueTemplate, context: z.RefinementCtx): Resolved {
   const at: At = (path, convert) => {
     try {

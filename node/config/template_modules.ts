@@ -21,9 +21,7 @@ export const templateModules = z
   .array(
     strict({
       name: z.string({ error: "must be the name of a module" }).describe("The module's name, as `sealstone module list` shows it."),
-      version: integer(0xffff, "the version that is to run")
-        .optional()
-        .describe("By default the latest for `network init`, and a fixed one for `genesis`, so that the chain id stays. Custody gets 2."),
+      version: integer(0xffff, "the version that is to run").optional().describe("By default the latest."),
       parameters: z.unknown().optional().describe("As in an upgrade plan. Those that have a default may be left out."),
     }),
     { error: listError },

@@ -92,8 +92,7 @@ export const GENESIS_OPTIONS = {
   venue: {
     type: "string",
     value: "FILE",
-    about:
-      "instead of --name and --template: a venue.yaml. It takes the public files of `sealstone network keys` in any order, and defaults to the latest revision",
+    about: "instead of --name and --template: a venue.yaml. It takes the public files of `sealstone network keys` in any order",
   },
   template: {
     type: "string",
@@ -105,7 +104,7 @@ export const GENESIS_OPTIONS = {
   ...FINALITY_OPTION,
   revision: {
     ...REVISION_OPTION.revision,
-    about: `the revision of the rules that the chain begins with; choose ${LATEST_REVISION}, the latest (default: 0, so that a template keeps its chain id)`,
+    about: `an earlier revision of the rules, to repeat the genesis of an earlier release (default: ${LATEST_REVISION}, the latest, and with --from-store that of the old chain)`,
   },
   "from-store": {
     type: "string",
@@ -116,9 +115,9 @@ export const GENESIS_OPTIONS = {
   text: TEXT_OPTION,
 } as const;
 
-/** The issuer of the fee asset can make any amount of it, and a genesis cannot be changed, so nobody gets that role by default. */
 const MARKETS_VERSION_1 =
   'The markets begin in version 1, which release 0.2.0 can read but whose rules can be gamed. Set "markets.version" to 2 in the template.';
+/** The issuer of the fee asset can make any amount of it, and a genesis cannot be changed, so nobody gets that role by default. */
 const TEMPLATE_NEEDED =
   "--template FILE is needed: a ledger must name the asset that fees are paid in, and its issuer. The smallest template is " +
   '{ "assets": [{ "asset": 0, "decimals": 6, "issuer": "ACCOUNT" }] }, where ACCOUNT is an Ed25519 public key in hex; ' +
@@ -260,14 +259,17 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const { template: templateFile, "from-store": configFile, application: applicationFile } = values;
   if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
   const modules = await withApplication(builtIn, applicationFile);
-  const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn, { modules });
+  const known = { modules, revision: chosen.revision };
+  const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn, known);
   const validators: ValidatorJson[] = [];
   for (const file of words) validators.push(await readValidator(file, warn));
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
-  const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, ...chosen, defaultRevision: 0 });
+  const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, ...chosen });
   const running = [...genesisModulesOf(genesis, modules), ...(successor?.modules ?? [])];
-  const older = chosen.revision === undefined && describeOlderRevision(Math.max(revisionOf(genesis), successor?.revision ?? 0), running);
-  if (typeof older === "string") warn(`The chain ${older} Add --revision ${LATEST_REVISION}, unless the chain id must stay.`);
+  const older = describeOlderRevision(Math.max(revisionOf(genesis), successor?.revision ?? 0), running);
+  const advice =
+    successor === undefined ? "Choose no revision, unless the chain id must stay." : `Add --revision ${LATEST_REVISION} to raise it.`;
+  if (older !== undefined) warn(`The chain ${older} ${advice}`);
   if (successor === undefined && genesis.markets !== undefined && (template.plan ?? applicationFile) === undefined) warn(MARKETS_VERSION_1);
   if (successor !== undefined) await writeStateFile(stateFileOf(path), successor.state);
   await writeGenesis(path, genesis);

@@ -5,6 +5,7 @@ import type { ValidatorKeys } from "../../crypto/key_file.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { usageFailure } from "../command/failure.ts";
 import type { FinalityChoice } from "../command/finality_option.ts";
 import type { RevisionChoice } from "../command/revision_option.ts";
@@ -22,8 +23,6 @@ import { loadStates, type NodeModuleEntry } from "../modules/entry.ts";
 import type { Successor } from "./successor.ts";
 
 export interface NewGenesis extends FinalityChoice, RevisionChoice {
-  /** The revision if neither the choice nor the template has one. */
-  readonly defaultRevision: number;
   readonly name: string;
   readonly template: GenesisTemplate;
   readonly validators: readonly ValidatorJson[];
@@ -67,7 +66,8 @@ export async function createGenesis(options: NewGenesis): Promise<Genesis> {
   };
   const genesis = withChosenRevision(withChosenFinality(assembled, options), {
     revision: options.revision,
-    fallback: options.defaultRevision,
+    // UP17: a successor continues a chain, whose rules change only when its operators ask for that.
+    fallback: successor?.revision ?? LATEST_REVISION,
     inherited: successor?.revision,
     application: application?.api,
   });

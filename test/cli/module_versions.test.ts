@@ -16,17 +16,17 @@ const first = plannedModuleOf(firstJars, parameters);
 const second = plannedModuleOf(jars, { ...parameters, spare: 0 });
 const modules = [...REVISION_MODULES, jars].map((api) => ({ api }));
 
-t.test("UP17: a template keeps its genesis when a module gets a next version, except in `network init`", async (t) => {
+t.test("UP17: a template gets the latest version, and keeps its genesis with an earlier revision", async (t) => {
   async function read(entry, isLatest = false) {
     const json = { assets: [{ asset: 0, decimals: 6, issuer: "ab".repeat(32) }], modules: [entry] };
     const warnings = [];
     const file = createFolder(t).write("template.json", JSON.stringify(json));
-    const { plan } = await readTemplate(file, (text) => warnings.push(text), { modules, isLatest });
+    const { plan } = await readTemplate(file, (text) => warnings.push(text), { modules, revision: isLatest ? undefined : 4 });
     return { planned: plan.modules[0], warnings };
   }
   const { planned, warnings } = await read({ name: "jars", parameters });
   t.strictSame(planned, first);
-  t.match(warnings, [/jars begins in version 1.*"version": 2/]);
+  t.match(warnings, [/jars begins in version 1.*Leave out --revision/]);
   t.strictSame(await read({ name: "jars", parameters }, true), { planned: second, warnings: [] });
   t.strictSame(await read({ name: "jars", parameters, version: 1 }, true), { planned: first, warnings: [] });
   t.equal((await read({ name: "revision", parameters: { recordDeposit: "0", recordsMax: 0 } })).planned.version, 1);

@@ -22,8 +22,12 @@ const READERS = {
   async templates(file: string, directory: string) {
     const out = join(directory, "made.json");
     const validators = [0, 1, 2, 3].map((index) => join(directory, `validator${index}.json`));
+    // UP17: the revision that the template's release gave it.
+    const revision = /"name": ?"revision"/.test(readFileSync(file, "utf8")) ? "1" : "0";
     const { code, text } = await said(() =>
-      runCommandLine(["genesis", "--out", out, "--name", "n", "--template", file, ...validators], { modules: MODULES }),
+      runCommandLine(["genesis", "--out", out, "--name", "n", "--template", file, "--revision", revision, ...validators], {
+        modules: MODULES,
+      }),
     );
     return code === 0 ? { chainId: chainIdOf(await readGenesis(out)), genesis: readJson(out) } : text;
   },

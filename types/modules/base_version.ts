@@ -1,4 +1,4 @@
-/** UP17: the version that a template gets unless it names one, and above which only a plan that asks for it raises a chain. */
+/** UP17: the version that a template gets at an earlier revision unless it names one, and above which only a plan that asks for it raises a chain. */
 
 import type { ModuleApi } from "./declaration.ts";
 import { REVISION_MODULES } from "./revision.ts";

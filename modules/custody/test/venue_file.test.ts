@@ -219,7 +219,7 @@ t.test("UP8, UP13: a template names the module in readable values, and gets no m
   const warnings = [];
   async function versionIn(text) {
     writeFileSync(file, text);
-    return (await readTemplate(file, (warning) => warnings.push(warning), { modules: MODULES })).plan.modules.at(-1).version;
+    return (await readTemplate(file, (warning) => warnings.push(warning), { modules: MODULES, revision: 0 })).plan.modules.at(-1).version;
   }
   t.same([await versionIn(templateOf({})), plannedVersionOf(custody, 0)], [2, 3], "UP17: `genesis` and a plan fit a new contract");
   t.match(warnings, [/genesis of release 0.4.0, give it "version": 1/]);

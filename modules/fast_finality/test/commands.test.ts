@@ -26,7 +26,7 @@ t.test("FF15: genesis --finality adds the entry for any application, and names w
   const ledger = write("ledger.json", JSON.stringify({ assets: [{ asset: 0, decimals: 6, issuer: "ab".repeat(32) }] }));
   const [out, validator] = [join(dirname(ledger), "genesis.json"), await makeKeys(dirname(ledger), "v0")];
   const make = async (template: string, ...more: string[]) => {
-    const args = ["genesis", "--name", "n", "--out", out, "--template", template, ...more, validator];
+    const args = ["genesis", "--name", "n", "--out", out, "--template", template, "--revision", "0", ...more, validator];
     const { code, text } = await said(() => runCommandLine(args, { modules: MODULES }));
     return code === 0 ? (await readGenesis(out)).plan?.modules.map(({ id }) => id) : text;
   };

@@ -40,17 +40,17 @@ const applicationOf = (id, name) =>
   );
 const CLASHING = [applicationOf(25, "clash"), applicationOf(200, "revision")];
 
-t.test("RV1: genesis stays at revision 0 and warns, unless --revision or the template chooses", async (t) => {
+t.test("RV1: genesis begins with the latest revision, and warns if --revision or the template chooses another", async (t) => {
   const ledger = write("ledger.json", JSON.stringify({ assets: [{ asset: 0, decimals: 6, issuer: "ab".repeat(32) }] }));
   const [out, validator] = [join(folder, "genesis.json"), await makeKeys(folder, "v0")];
   const make = async (template, ...more) => {
     const args = ["genesis", "--name", "n", "--out", out, "--template", template, ...more, validator];
     const { code, text } = await said(() => runCommandLine(args, { modules: MODULES }));
     const ids = code === 0 && ((await readGenesis(out)).plan?.modules.map(({ id }) => id) ?? []);
-    return code === 0 ? `${ids}${/The chain has revision 0 of the rules.* Add --revision \d/.test(text) ? " warned" : ""}` : text;
+    return code === 0 ? `${ids}${/The chain has revision 0 of the rules.* Choose no revision/.test(text) ? " warned" : ""}` : text;
   };
-  t.equal(await make(ledger), " warned");
-  t.equal(await make(ledger, "--revision", "0"), "");
+  t.strictSame([await make(ledger), revisionOf(await readGenesis(out))], ["25", LATEST]);
+  t.equal(await make(ledger, "--revision", "0"), " warned");
   t.equal(await make(ledger, "--revision", "1", "--finality", "fast", "--application", applicationOf(200, "own")), "24,25,200");
   t.equal(await make(write("null.json", '{ "application": "null" }'), "--revision", "1"), "25");
   const { plan } = await readGenesis(out);
@@ -62,6 +62,38 @@ t.test("RV1: genesis stays at revision 0 and warns, unless --revision or the tem
   t.match(await make(named, "--revision", "0"), /contradicts the module revision/);
   for (const file of CLASHING) t.match(await make(ledger, "--revision", "1", "--application", file), /give your application others/);
   t.match(await make(ledger, "--revision", `${LATEST + 1}`), /--revision must be a whole number from 0 to/);
+});
+
+t.test("UP17: genesis gives every module its latest version, and --revision 4 gives the versions of release 0.7.0", async (t) => {
+  const [out, validator, account] = [join(folder, "versions.json"), await makeKeys(folder, "v1"), "ab".repeat(32)];
+  async function versionsOf(template, ...more) {
+    const file = write("venue.json", JSON.stringify({ assets: [{ asset: 0, decimals: 6, issuer: account }], ...template }));
+    const args = ["genesis", "--name", "n", "--out", out, "--template", file, ...more, validator];
+    const { code, text } = await said(() => runCommandLine(args, { modules: MODULES }));
+    if (code !== 0) return text;
+    const nameOf = (id) => MODULES.find(({ api }) => api.id === id).api.name;
+    return (await readGenesis(out)).plan.modules.map(({ id, version }) => `${nameOf(id)} ${version}`).join(", ");
+  }
+  const latest = (name) => `${name} ${MODULES.findLast(({ api }) => api.name === name).api.version}`;
+  const markets = { venue: "cd".repeat(32) };
+  const signed = { ...markets, signers: { keys: [account, markets.venue], threshold: 2, guardian: account } };
+  const [namespaces, blobs] = ["namespaces", "blobs"].map((name) => ({ name, parameters: {} }));
+  const rows = [
+    [{ markets }, "markets 2", "revision 4"],
+    [{ markets: { ...markets, version: 1 } }, undefined, "revision 4"],
+    [{ markets: signed }, `markets 2, ${latest("venue")}`, "markets 2, venue 1, revision 4"],
+    [
+      { markets: signed, plan: { name: "p", sequence: 0, height: 0, modules: [] } },
+      `markets 2, ${latest("venue")}`,
+      "markets 2, venue 1, revision 4",
+    ],
+    [{ modules: [namespaces, blobs] }, `${latest("namespaces")}, ${latest("blobs")}`, "namespaces 1, blobs 1, revision 4"],
+    [{ modules: [namespaces, { ...blobs, version: 1 }] }, `${latest("namespaces")}, blobs 1`, "namespaces 1, blobs 1, revision 4"],
+  ];
+  for (const [template, today, repeated] of rows) {
+    t.equal(await versionsOf(template), [today, `revision ${LATEST}`].filter(Boolean).join(", "));
+    t.equal(await versionsOf(template, "--revision", "4"), repeated);
+  }
 });
 
 t.test("RV1, E16: a successor chain can raise the revision that it inherits, and cannot lower it", async (t) => {
