@@ -48,7 +48,7 @@ const totals = { liquidated: t.u64, takenOver: t.u64, bankrupt: t.u64, fundPaid:
 export const margin = defineModule({
   id: 7,
   name: "margin",
-  version: 4,
+  version: 5,
   added: {
     2: {
       tables: ["settings", "pendingProfits", "fundStates", "triggerOptions", "contractStates"],
@@ -84,6 +84,7 @@ export const margin = defineModule({
       errors: ["openSizeDiffers", "otherProduct", "badLastDay", "alreadySegregated"],
     },
     4: { tables: ["offerProducts"] },
+    5: { tables: ["repayments"] },
   },
   maturity: "beta",
   hasCache: true,
@@ -215,6 +216,8 @@ export const margin = defineModule({
     contractStates: { key: { market: t.u32 }, value: contractState, depth: 9, ordered: true },
     /** The isolated product that an account last held during its offer, by the slot of its fund (X424). Other offers have no row. */
     offerProducts: { key: id, value: { fundSlot: t.u32, isSeries: t.bool }, depth: 9, ordered: true },
+    /** Each payment that a fund has made, and the contract that it was made for (X283). */
+    repayments: { key: { ...id, grains: t.u64 }, value: { market: t.u32 }, depth: 18 },
   },
   rows: {
     accounts: { deposit: true, max: 2 ** 20 },
@@ -231,6 +234,7 @@ export const margin = defineModule({
     triggerOptions: { follows: "triggers" },
     contractStates: "operator",
     offerProducts: { follows: "offers" },
+    repayments: "operator",
   },
   operations: {
     deposit: { subaccount: t.u16, asset: t.u32, grains: t.u64 },

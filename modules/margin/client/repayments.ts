@@ -25,8 +25,9 @@ export interface RepaymentsClient {
   losses(query: LossQuery): Promise<LossesView>;
   /** The most that a perpetual's insurance fund can repay now. */
   repayable(market: MarketName): Promise<string>;
-  /** For a key of the venue: pays up to 768 margin accounts from an insurance fund, or announces that, 24 in each announcement. */
-  repay(repayment: Repayment & OperationOptions): Promise<AnnounceResult & { readonly total: string }>;
+  /** For a key of the venue: pays up to 768 margin accounts from an insurance fund, or announces that, 24 in each announcement.
+   *  The chain makes no payment twice. `total` is without those that it has made, which `skipped` counts. */
+  repay(repayment: Repayment & OperationOptions): Promise<AnnounceResult & { readonly total: string; readonly skipped: number }>;
 }
 
 export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
@@ -44,17 +45,30 @@ export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
       if ((await context.version()) === 1) throw inputError("A repayment needs version 2 of margin. Bring the chain up to date first.");
       const { market, quote, symbol, repayable } = await fundOf(name);
       const payments = await paymentsOf(context, given, quote);
-      const grains = payments.reduce((sum, payment) => sum + BigInt(payment.grains), 0n);
+      const open = await unpaidOf(context, payments);
+      if (open.size === 0) throw inputError("These payments were made already. To make one again on purpose, change its amount.");
+      const grains = [...open].reduce((sum, payment) => sum + BigInt(payment.grains), 0n);
       const total = formatGrains(quote, grains);
       if (grains > repayable)
         throw inputError(`The payments add up to ${total}, and the fund of ${symbol} can repay ${formatGrains(quote, repayable)} now.`);
-      const operations = Array.from({ length: Math.ceil(payments.length / PAYMENTS_MAX) }, (_, index) => {
-        const part = payments.slice(index * PAYMENTS_MAX, (index + 1) * PAYMENTS_MAX);
-        return context.module.operations.repayFromFund({ market, asset: quote.asset, payments: encodePayments(part) });
-      });
-      return { ...(await governAll(context.client, operations, how)), total };
+      // A list keeps its paid rows, since the chain knows what it paid before version 5 only by the bytes of whole lists.
+      const operations = Array.from({ length: Math.ceil(payments.length / PAYMENTS_MAX) }, (_, index) => index * PAYMENTS_MAX)
+        .map((first) => payments.slice(first, first + PAYMENTS_MAX))
+        .filter((list) => list.some((payment) => open.has(payment)))
+        .map((list) => context.module.operations.repayFromFund({ market, asset: quote.asset, payments: encodePayments(list) }));
+      return { ...(await governAll(context.client, operations, how)), total, skipped: payments.length - open.size };
     },
   };
+}
+
+async function unpaidOf(context: MarginContext, payments: readonly Payment[]): Promise<ReadonlySet<Payment>> {
+  const unpaid = new Set(payments);
+  if ((await context.version()) < 5) return unpaid;
+  for (const payment of payments) {
+    const { value } = orThrow(await context.module.repayments.get(payment), { what: "Earlier repayments could not be read" });
+    if (value !== undefined) unpaid.delete(payment);
+  }
+  return unpaid;
 }
 
 async function paymentsOf(context: MarginContext, given: Repayment["payments"], quote: TradedAsset): Promise<readonly Payment[]> {

@@ -12,17 +12,19 @@ import type { Store } from "./store.ts";
 import { equityOf, openInterestValueOf } from "./valuation.ts";
 
 export function repayFromFund(store: Store, contract: Contract, input: ValuesOf<typeof margin.operations.repayFromFund>): Outcome {
-  const { markets, emit } = store.context;
+  const { api, markets, tables, emit } = store.context;
   if (input.asset !== contract.pool.asset) return "wrongAsset";
   const listed = decodePayments(input.payments);
   if (listed === undefined) return "badAmount";
   if (contract.status !== STATUS.live) return "contractNotActive";
   // One owner who closes an account must not make the others wait for a new announcement.
-  const payments = listed.flatMap((payment) => {
+  const payable = listed.flatMap((payment) => {
     const account = store.accounts[markets.subaccountOf(payment.owner, payment.subaccount)];
     return account?.pool === contract.pool && !account.isFund ? [{ account, payment }] : [];
   });
-  if (payments.length === 0) return "noMarginAccount";
+  if (payable.length === 0) return "noMarginAccount";
+  const payments = payable.filter(({ payment }) => tables.repayments.get(payment) === undefined);
+  if (payments.length === 0) return "alreadyRepaid";
   const total = payments.reduce((sum, { payment }) => sum + payment.grains, 0);
   if (total > repayableOf(store, contract)) return "repaymentTooHigh";
 
@@ -39,6 +41,7 @@ export function repayFromFund(store: Store, contract: Contract, input: ValuesOf<
   addCash(store, fund, -total);
   for (const { account, payment } of payments) {
     addCash(store, account, payment.grains);
+    if (api.version >= 5) tables.repayments.put(payment, { market: contract.market });
     emit.repaid({ ...payment, market: contract.market });
   }
   return "ok";

@@ -61,7 +61,7 @@ t.test("UP11: margin_upgrade activates all four modules with one plan, and accou
     ["markets", 2, true],
     ["venue", 2, true],
     ["oracles", 2, true],
-    ["margin", 4, true],
+    ["margin", 5, true],
   ]);
   t.ok(totals.liquidated + totals.takenOver > 0);
 });

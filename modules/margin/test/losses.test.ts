@@ -1,7 +1,9 @@
 /** The manual's steps after a wrong index, on a real validator. The index is 20 % too low, which is not far enough to wait. */
 
+import { readFileSync } from "node:fs";
 import t from "tap";
 import { lending, oracles, testnetAccount } from "../../../client/index.ts";
+import { parseClaims } from "../commands/claims_file.ts";
 import { FAST, serveVenue } from "./served_venue.ts";
 
 t.setTimeout(240_000);
@@ -63,4 +65,8 @@ t.test("X282, X283, X284: the claims are what a long and a debtor had, and the f
   t.match(await venue.sealstone(`perp contract repay ${market} ${file} --from 0 --text`), /repaid 6999/);
   const equities = await Promise.all([long, debtor].map(async (each) => Math.round((await each.margin.health()).equity)));
   t.same(equities, [6_000, 1_000]);
+  const payments = parseClaims(readFileSync(file, "utf8"), file);
+  await t.rejects(operator.margin.repay({ market, payments: payments.slice(1) }), /made already/);
+  const edited = await operator.margin.repay({ market, payments: [payments[0], { ...payments[1], amount: "5" }] });
+  t.match({ ...edited, total: Number(edited.total) }, { total: 5, skipped: 1 }, "an edited file pays only its new row");
 });

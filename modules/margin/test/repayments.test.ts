@@ -6,7 +6,7 @@ import { venue } from "../../venue/api.ts";
 import { describeAnnouncement } from "../../venue/wire/description.ts";
 import { margin } from "../api.ts";
 import { parseClaims } from "../commands/claims_file.ts";
-import { BTC, COIN, DOLLAR, idOf, MarginFixture, op, slotsOf, USD } from "../sim/fixture.ts";
+import { BTC, COIN, DOLLAR, ETH, idOf, MarginFixture, nextMarginOf, op, slotsOf, USD } from "../sim/fixture.ts";
 import { encodePayments, PAYMENTS_MAX } from "../wire/repayments.ts";
 
 const to = (name, dollars, grains = 0) => ({ owner: idOf(name), subaccount: 0, grains: dollars * DOLLAR + grains });
@@ -36,13 +36,30 @@ t.test("X283: a fund repays half of itself in a week, its floor follows, and the
 });
 
 t.test("X283: a list is paid once, also after other lists, a restart and a week", async (t) => {
-  const chain = openVenue();
+  const chain = openVenue({ version: 4 });
   chain.must(["venue", repay(to("alice", 5)), repay(to("alice", 7))]);
+  chain.upgrade(nextMarginOf(chain.ledger));
   chain.addTwin();
   chain.run([], 8 * 86_400_000);
   chain.second();
   t.same(chain.run([9, 5, 7].map((dollars) => ["venue", repay(to("alice", dollars))])).codes, ["ok", "alreadyRepaid", "alreadyRepaid"]);
   t.equal(chain.health("alice").equity, 121 * DOLLAR);
+});
+
+t.test("X283: a payment is made once, also in an edited list and from another fund, and before version 5 again", async (t) => {
+  for (const [version, alice] of [
+    [5, 105],
+    [4, 115],
+  ]) {
+    const chain = openVenue({ version }).open("bob", 100);
+    chain.must(["venue", op("giveToFund", { market: ETH, grains: 1_000 * DOLLAR })]);
+    chain.must(["venue", repay(to("alice", 5))]);
+    chain.addTwin();
+    chain.must(["venue", repay(to("alice", 5), to("bob", 7))]);
+    const elsewhere = chain.send("venue", op("repayFromFund", { ...inputOf(to("alice", 5)), market: ETH }));
+    t.equal(elsewhere, version === 5 ? "alreadyRepaid" : "ok");
+    t.same([chain.health("alice").equity, chain.health("bob").equity], [alice * DOLLAR, 107 * DOLLAR]);
+  }
 });
 
 t.test("X283: a fund keeps a fifth of the initial rate on open interest", async (t) => {

@@ -45,7 +45,7 @@ export const errors = {
     "Give another tick that fits the feed's decimals and the mark, and the same lot or a multiple that is worth at most 10 units. " +
     "Their product must be a whole number of grains.",
   badPrice: "Give a whole number of ticks within the marks of the last hour before the halt and the hour before that.",
-  alreadyRepaid: "This fund has already paid exactly this list. To pay it again on purpose, change an amount.",
+  alreadyRepaid: "These payments were made already. To make one again on purpose, change its amount.",
   openSizeDiffers: "The trigger no longer has the size that the amendment names. Read it again, and amend what is open now.",
   otherProduct:
     "This account holds another product, or one of the two contracts is isolated. Move cash to another subaccount and use that, or " +

@@ -17,10 +17,14 @@ export function repayFromFund(model: Model, { market, asset, payments }: Input<"
   if (listed === undefined) return "badAmount";
   if (contract.status !== "live") return "contractNotActive";
   const traders = store.accounts.filter((account) => account.pool === pool && account.mode !== "fund");
-  const paid = listed.flatMap(({ owner, subaccount, grains }) =>
+  const payable = listed.flatMap(({ owner, subaccount, grains }) =>
     traders.filter(({ id }) => id.owner === owner && id.subaccount === subaccount).map((account) => ({ account, grains: BigInt(grains) })),
   );
-  if (paid.length === 0) return "noMarginAccount";
+  if (payable.length === 0) return "noMarginAccount";
+  const isRepaid = ({ account: { id }, grains }: (typeof payable)[number]): boolean =>
+    store.repayments.some((each) => each.owner === id.owner && each.subaccount === id.subaccount && each.grains === grains);
+  const paid = payable.filter((each) => !isRepaid(each));
+  if (paid.length === 0) return "alreadyRepaid";
 
   const { timeMs } = context.block;
   const running = fund.repayments && fund.repayments.repaidUntilMs > timeMs ? fund.repayments : undefined;
@@ -39,6 +43,8 @@ export function repayFromFund(model: Model, { market, asset, payments }: Input<"
   credit(model, fund, -total);
   for (const { account, grains } of paid) {
     credit(model, account, grains);
+    if (context.api.version >= 5 && !isRepaid({ account, grains }))
+      store.set(store, { repayments: [...store.repayments, { ...account.id, grains, market }] });
     context.emit.repaid({ ...account.id, market, grains });
   }
   return "ok";

@@ -50,6 +50,7 @@ export function rowsOf(store: Store): Readonly<Record<keyof typeof margin.tables
     offerProducts: accounts.flatMap(({ id, offer, offeredIn }) =>
       offer > 0n && offeredIn !== undefined ? [{ ...id, fundSlot: offeredIn.fund.slot, isSeries: offeredIn.series !== undefined }] : [],
     ),
+    repayments: store.repayments.map((each) => ({ ...each })),
     clock: [{ second, sequence, isWaiting }],
     settings:
       store.frozenUntilMs === undefined && tiers.length === 0

@@ -207,6 +207,8 @@ export class Store {
   readonly funds: readonly { readonly feed: number; readonly account: Account }[] = [];
   /** X239: by ascending volume. */
   readonly tiers: readonly Input<"setFeeTier">[] = [];
+  /** X283: the payments that funds have made. */
+  readonly repayments: readonly (Account["id"] & { readonly grains: bigint; readonly market: number })[] = [];
   /** Each is undefined until something sets it. */
   readonly waitSeconds: number | undefined = undefined;
   readonly frozenUntilMs: number | undefined = undefined;
