@@ -20,8 +20,6 @@ export const END_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Exits even if sockets or threads were left open, because a supervisor waits for the exit code. */
 export async function runCommand({ name, run, hasVerdict }: Command): Promise<void> {
-  // Many commands hold keys.
-  disableDebuggerSignal();
   useResolver();
   if (hasVerdict) process.on("exit", failEarlyExit);
   const fail = (error: unknown): void => end(reportFailure(error, name));
@@ -32,6 +30,8 @@ export async function runCommand({ name, run, hasVerdict }: Command): Promise<vo
     });
   }
   try {
+    // Many commands hold keys.
+    disableDebuggerSignal();
     end(await run(givenArguments()));
   } catch (error) {
     fail(error);

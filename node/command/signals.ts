@@ -2,6 +2,7 @@
 
 import { constants } from "node:os";
 import process from "node:process";
+import { CommandFailure, messageOf } from "./failure.ts";
 import { OWN_RUNTIME } from "./paths.ts";
 
 /** By default each of these ends the process. Log rotation sends the first two, and a limit on the size of files sends SIGXFSZ: when that is handled, the
@@ -18,18 +19,38 @@ export function ignoreStraySignals(): void {
   for (const signal of IGNORED_SIGNALS) if (!process.listeners(signal).includes(ignore)) process.on(signal, ignore);
 }
 
-/** On SIGUSR1 both runtimes open a debugger on a port that every user of the machine can reach. After this call the signal does nothing. */
+/** On SIGUSR1 both runtimes open a debugger on a port that every user of the machine can reach. After this call it opens none.
+ *  Throws CommandFailure "environment" if the runtime does not allow that. */
 export function disableDebuggerSignal(): void {
   if (!("SIGUSR1" in constants.signals) || process.listeners("SIGUSR1").includes(ignore)) return;
   process.on("SIGUSR1", ignore);
-  if (OWN_RUNTIME === "deno") ignoreInKernel(constants.signals.SIGUSR1);
+  try {
+    if (OWN_RUNTIME === "deno") ignoreInKernel(constants.signals.SIGUSR1);
+  } catch (cause) {
+    process.off("SIGUSR1", ignore);
+    const message = `Sealstone cannot keep SIGUSR1 from opening a debugger, which shows keys to every local user (${messageOf(cause)}).`;
+    throw new CommandFailure("environment", `${message} Give Deno --allow-ffi without a list of paths.`, { cause });
+  }
 }
+
+/** For a user's program that is about to hold keys. Node delivers no signal to a worker thread, so there only its flag helps. */
+export async function disableDebuggerOfProgram(): Promise<void> {
+  const { isMainThread } = await import("node:worker_threads");
+  if (OWN_RUNTIME === "deno" || isMainThread) disableDebuggerSignal();
+  else if (!hasNodeFlag("--disable-sigusr1"))
+    throw new CommandFailure(
+      "environment",
+      "A worker thread cannot keep SIGUSR1 from opening a debugger, which shows keys to every local user. " +
+        "Call startNode on the main thread, or start Node with --disable-sigusr1.",
+    );
+}
+
+const hasNodeFlag = (flag: string): boolean => [...process.execArgv, process.env.NODE_OPTIONS ?? ""].some((flags) => flags.includes(flag));
 
 /** Node handles SIGUSR1 before it runs our first line. Closes a debugger that `--inspect` did not request, and returns whether there was
  *  one. */
 export async function closeUnaskedDebugger(): Promise<boolean> {
-  const isAsked = [...process.execArgv, process.env.NODE_OPTIONS ?? ""].some((flags) => flags.includes("--inspect"));
-  if (OWN_RUNTIME !== "node" || !process.features.inspector || isAsked) return false;
+  if (OWN_RUNTIME !== "node" || !process.features.inspector || hasNodeFlag("--inspect")) return false;
   const inspector = await import("node:inspector");
   if (inspector.url() === undefined) return false;
   inspector.close();
@@ -37,7 +58,6 @@ export async function closeUnaskedDebugger(): Promise<boolean> {
 }
 
 interface ForeignFunctions {
-  readonly permissions: { querySync(permission: { readonly name: "ffi" }): { readonly state: string } };
   dlopen(library: string, symbols: object): { readonly symbols: { signal(signal: number, handler: number): unknown } };
 }
 
@@ -47,8 +67,6 @@ const SIG_IGN = 1;
  *  listener, so this has to come after that listener. */
 function ignoreInKernel(signal: number): void {
   const { Deno } = globalThis as unknown as { readonly Deno: ForeignFunctions };
-  // A node needs this permission for its signatures. Other commands may run without it.
-  if (Deno.permissions.querySync({ name: "ffi" }).state !== "granted") return;
   const library = process.platform === "darwin" ? "libSystem.B.dylib" : "libc.so.6";
   Deno.dlopen(library, { signal: { parameters: ["i32", "usize"], result: "usize" } }).symbols.signal(signal, SIG_IGN);
 }

@@ -13,7 +13,8 @@ const VERSIONS_MIN: Readonly<Record<RuntimeName, readonly (readonly [major: numb
     [24, 15],
     [25, 9],
   ],
-  deno: [[2, 0]],
+  // The version that the tests run. Up to 2.5, `node:fs` and `node:sqlite` lack functions that a node needs.
+  deno: [[2, 9]],
 };
 const TITLES = { node: "Node", deno: "Deno" } as const;
 

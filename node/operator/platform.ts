@@ -4,6 +4,7 @@
 import process from "node:process";
 import { CommandFailure, messageOf, reportFailure } from "../command/failure.ts";
 import { OWN_RUNTIME, type RuntimeName } from "../command/paths.ts";
+import { disableDebuggerSignal } from "../command/signals.ts";
 import { requireSupportedRuntime } from "../command/versions.ts";
 
 /** The prebuilt libsodium addon needs it. */
@@ -39,14 +40,22 @@ export async function requireSupportedPlatform(platform: Platform = OWN_PLATFORM
   try {
     await platform.loadAddon();
   } catch (cause) {
-    throw unsupported(SYSTEMS, describeSystem(platform, cause), cause);
+    const reason = reasonOf(cause);
+    if (reason instanceof Error && reason.name === "NotCapable")
+      throw unsupported("more permissions", `Deno has refused one (${reason.message})`, cause);
+    throw unsupported(SYSTEMS, describeSystem(platform, reason), cause);
   }
 }
 
-/** For the entry point of a command: prints the sentence and ends the process. */
+/** For the entry point of a command: prints the sentence and ends the process, also if its debugger cannot be disabled (Z5). */
 export async function exitIfUnsupported(): Promise<void> {
-  await requireSupportedPlatform().catch((error: unknown) => process.exit(reportFailure(error)));
+  await requireSupportedPlatform()
+    .then(disableDebuggerSignal)
+    .catch((error: unknown) => process.exit(reportFailure(error)));
 }
+
+/** The addon's loader wraps the runtime's error. */
+const reasonOf = (error: unknown): unknown => (error instanceof Error && error.cause !== undefined ? error.cause : error);
 
 function describeSystem({ system, processor, glibcVersion }: Platform, error: unknown): string {
   if (system === "linux") {
@@ -55,7 +64,7 @@ function describeSystem({ system, processor, glibcVersion }: Platform, error: un
     const [major = 0, minor = 0] = glibc.split(".").map(Number);
     if (major === GLIBC_MIN.major ? minor < GLIBC_MIN.minor : major < GLIBC_MIN.major) return `this Linux has glibc ${glibc}`;
   }
-  const reason = messageOf(error instanceof Error && error.cause !== undefined ? error.cause : error).split("\n")[0];
+  const reason = messageOf(error).split("\n")[0];
   return `its native libsodium addon does not load on this ${system}-${processor} system (${reason})`;
 }
 

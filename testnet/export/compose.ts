@@ -23,6 +23,9 @@ import { restartRuleOf } from "./restart_rule.ts";
 const SETTINGS = "/etc/sealstone";
 const STORE = "/var/lib/sealstone";
 
+/** Docker's default driver never rotates, so a log would fill the store's disk. A function, since YAML writes a shared object as an alias. */
+const loggingOf = () => ({ driver: "local", options: { "max-size": "20m", "max-file": "5" } });
+
 export const composeFiles: Engine = (parts) => {
   const projects = hostsOf(parts).map((host) => {
     const own = nodesOf(parts).filter((placed) => placed.host === host);
@@ -89,6 +92,7 @@ function containerOf({ name, image, command }: { readonly name: string; readonly
     command,
     volumes: [`./${name}:${SETTINGS}/${name}:ro`],
     restart: "unless-stopped",
+    logging: loggingOf(),
   };
 }
 
@@ -103,6 +107,7 @@ function serviceOf(placed: PlacedValidator, parts: NetworkParts): unknown {
     ports: [...peerPortsOf(placed, parts), `127.0.0.1:${rpcPort}:${rpcPort}`],
     volumes: [`./${genesisFileOf(placed)}:${SETTINGS}/genesis.json:ro`, `./${name}:${settings}:ro`, `${name}:${STORE}`],
     restart: "unless-stopped",
+    logging: loggingOf(),
     stop_grace_period: "30s",
     healthcheck: { test: ["CMD", "node", "-e", look], interval: "10s", timeout: "5s", start_period: "60s" },
   };

@@ -1,8 +1,10 @@
 /** A debugger that is open before our first line runs. `test/node/hostile_input.test.ts` sends the signals to a running validator. */
 
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
+import { realpathSync } from "node:fs";
+import { join } from "node:path";
 import t from "tap";
-import { findRuntime } from "../../../node/command/runtimes.ts";
+import { findRuntime, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 
 const node = findRuntime("node")?.executable;
 const SIGNALS = new URL("../../../node/command/signals.ts", import.meta.url).href;
@@ -26,12 +28,37 @@ t.test(
 
 const deno = findRuntime("deno")?.executable;
 
+const ENTRY = new URL("../../../scripts/entries/node.ts", import.meta.url).href;
+const START = `import("${ENTRY}").then(({ startNode }) => startNode({ config: "absent.json" })).catch(({ message }) => console.log(message))`;
+const onDeno = (ffi: readonly string[], ...args: readonly string[]) =>
+  spawnSync(deno, ["run", "--no-prompt", "--allow-read", "--allow-env", "--allow-sys", ...ffi, ...args], {
+    cwd: PROJECT_ROOT,
+    encoding: "utf8",
+    input: START,
+  });
+
 t.test(
-  "Z5: disableDebuggerSignal: a command on Deno runs without the permission for libraries",
+  "Z5: on Deno, no program with keys starts unless it can disable the debugger",
   { skip: deno === undefined && "no Deno" },
   async (t) => {
-    const script = `(await import("${SIGNALS}")).disableDebuggerSignal(); console.log("runs");`;
-    const flags = ["run", "--no-prompt", "--allow-read", "--allow-env", "--allow-sys", "-"];
-    t.equal(execFileSync(deno, flags, { input: script, encoding: "utf8", stdio: "pipe" }), "runs\n");
+    const narrow = [`--allow-ffi=${realpathSync(join(PROJECT_ROOT, "node_modules"))}`];
+    const refusal = /^Sealstone cannot keep SIGUSR1 from opening a debugger.* Give Deno --allow-ffi without a list of paths\.\n$/;
+    for (const entry of ["validator", "builder", "signer", "sealstone"])
+      t.match(onDeno(narrow, `scripts/${entry}.ts`, "--help"), { status: 2, stderr: refusal }, entry);
+    t.match(onDeno(narrow, "-").stdout, refusal, "startNode");
+    t.equal(onDeno(["--allow-ffi"], "scripts/signer.ts", "--help").status, 0);
+    const stderr = /^Sealstone needs more permissions, but Deno has refused one \(Requires ffi access/;
+    t.match(onDeno([], "scripts/signer.ts", "--help"), { status: 2, stderr }, "a missing permission is named");
+  },
+);
+
+t.test(
+  "Z5: startNode on a worker thread of Node needs the flag that disables the debugger",
+  { skip: node === undefined && "no Node" },
+  async (t) => {
+    const program = `new (require("node:worker_threads").Worker)(${JSON.stringify(START)}, { eval: true })`;
+    const printed = (...flags: readonly string[]) => execFileSync(node, [...flags, "--eval", program], { encoding: "utf8" });
+    t.match(printed(), "start Node with --disable-sigusr1");
+    t.match(printed("--disable-sigusr1"), "absent.json does not exist");
   },
 );

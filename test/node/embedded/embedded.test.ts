@@ -52,7 +52,8 @@ t.test("EN1, EN2, EN3, EN4: a validator without threads and a full node with thr
   const seen = Object.fromEntries(JSON.parse(`[${stdout.trim().replaceAll("\n", ",")}]`));
 
   t.strictSame([seen["count at the full node"], seen.threads], [1, [[], ["ledger", "history", "admission"]]], "both run the application");
-  t.strictSame([seen["changed while they run"], seen["changed at the end"]], [[], []], "EN1: no global and no listener changes");
+  for (const changed of [seen["changed while they run"], seen["changed at the end"]])
+    t.strictSame(changed, ["process listeners of SIGUSR1"], "EN1, Z5: no global changes, and only the debugger's signal gets a listener");
   t.match(seen["same data"], { exitCode: 2, message: /refused \(locked\)/ }, "a second node on one data directory is refused");
   if (process.platform === "linux") t.equal(seen["locked after a read"], true, "EN4: the program's read does not unlock the store");
   t.match(seen["port in use"], { exitCode: 2, message: /rpc.port \d+ .* is in use/ }, "EN2: the next start has its peer port and data");

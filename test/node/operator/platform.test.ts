@@ -26,7 +26,8 @@ t.test("requireSupportedPlatform: one sentence says what is needed and what was 
     [{ version: "20.20.2" }, "Sealstone needs Node 24.15 or newer, but this is Node 20.20.2."],
     [{ version: "24.14.1" }, "Sealstone needs Node 24.15 or newer, but this is Node 24.14.1."],
     [{ version: "25.8.2" }, "Sealstone needs Node 25.9 or newer, but this is Node 25.8.2."],
-    [{ runtime: "deno", version: "1.46.3" }, "Sealstone needs Deno 2 or newer, but this is Deno 1.46.3."],
+    [{ runtime: "deno", version: "1.46.3" }, "Sealstone needs Deno 2.9 or newer, but this is Deno 1.46.3."],
+    [{ runtime: "deno", version: "2.5.7" }, "Sealstone needs Deno 2.9 or newer, but this is Deno 2.5.7."],
     [{ system: "win32" }, `${SYSTEMS} this is Windows, where it runs only inside WSL 2.`],
     [{ loadAddon, glibcVersion: () => undefined }, `${SYSTEMS} this Linux has another C library, such as Alpine's musl.`],
     [{ loadAddon, glibcVersion: () => "2.4" }, `${SYSTEMS} this Linux has glibc 2.4.`],
@@ -47,6 +48,12 @@ t.test("neededVersionOf: accepts what `engines` names, and nothing before it", a
   for (const version of [NODE_VERSION_MIN, "24.100.0", "25.9.0", "26.0.0", "27.0.0-nightly"])
     t.equal(neededVersionOf("node", version), undefined);
   for (const version of ["23.20.0", "24.2.0", "25.0.0"]) t.ok(neededVersionOf("node", version), version);
+});
+
+t.test("neededVersionOf: accepts Deno from the minor version that the tests run", async (t) => {
+  const { deno } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8")).devDependencies;
+  t.equal(neededVersionOf("deno", deno), undefined);
+  t.equal(neededVersionOf("deno", "2.0.0"), deno.replace(/\.\d+$/, ""));
 });
 
 /** The files and packages that are loaded before the first line of `entry` runs. */

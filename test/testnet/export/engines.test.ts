@@ -168,6 +168,8 @@ t.test("all engines: a reporter finds its files where they are mounted, and asks
 
   const { services } = parse(fileOf(composeFiles, "b/compose.yaml", { programs }));
   t.same(Object.keys(services), ["v1", "reporter-2"]);
+  for (const { logging } of Object.values(services))
+    t.same(logging, { driver: "local", options: { "max-size": "20m", "max-file": "5" } }, "Docker rotates the log");
   t.equal(services["reporter-2"].command.join(" "), argumentsIn("/etc/sealstone/reporter-2", "http://v1:8080"));
   t.same(services["reporter-2"].volumes, ["./reporter-2:/etc/sealstone/reporter-2:ro"]);
 
