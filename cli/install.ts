@@ -15,6 +15,7 @@ import { readConfig } from "../node/config/config.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
 import { readJson } from "../node/config/json_text.ts";
 import { readTextFile } from "../node/config/text_file.ts";
+import { FILE_BYTES_MAX } from "../types/file_limits.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
 import { meantHint } from "../types/near.ts";
 import { installPeer } from "./install_peer.ts";
@@ -83,7 +84,7 @@ async function peersNamedBy(word: string): Promise<readonly Peer[]> {
 }
 
 async function modulesOfFile(path: string): Promise<Modules> {
-  const json = readJson(await readTextFile(path, "file"));
+  const json = readJson(await readTextFile(path, "file", FILE_BYTES_MAX));
   if (!json.ok) throw usageFailure(`${path} is not JSON: ${json.message}`);
   const file = isRecord(json.value) ? json.value : {};
   if ("signature" in file) return (await readPlanFile(path, [])).plan.modules;

@@ -16,6 +16,7 @@ import type { Venue, VenueModuleEntry, VenueProgram } from "../node/venue_file/v
 import type { NewNetwork } from "../testnet/export/deployment.ts";
 import type { NetworkProgram } from "../testnet/export/parts.ts";
 import { toHex } from "../types/bytes.ts";
+import { FILE_BYTES_MAX } from "../types/file_limits.ts";
 import type { AccountId, ChainId } from "../types/ids.ts";
 import { REVISION_MODULES } from "../types/modules/revision.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
@@ -111,7 +112,7 @@ export function variablesIn(programs: readonly VenueProgram[]): readonly string[
 /** VF9: another party may have written the venue file, and could name a key so that it is copied to a host. Seeds, EVM keys, passphrases
  *  and URLs have one line, and key files are JSON. */
 async function readPriceFile(path: string): Promise<string> {
-  const text = await readTextFile(path, "the file");
+  const text = await readTextFile(path, "the file", FILE_BYTES_MAX);
   if (/\.csv$/i.test(realpathSync(path)) || /^[^{].*[\r\n]/.test(text.trim())) return text;
   throw usageFailure(`the venue file would copy ${JSON.stringify(path)} to a host, but that is no table of prices`);
 }

@@ -13,6 +13,7 @@ import { findNameConflict, NO_NAMES, type PlanNames, planNamesSchema } from "../
 import { readTextFile } from "../node/config/text_file.ts";
 import { describePlan } from "../node/rpc/modules/upgrades.ts";
 import { fromHex, toHex } from "../types/bytes.ts";
+import { FILE_BYTES_MAX } from "../types/file_limits.ts";
 import type { ChainId } from "../types/ids.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
 import {
@@ -37,7 +38,7 @@ export interface PlanFile {
 
 /** Reads a plan, or a signature, which carries its plan. `known` serves a plan that has no `names` of its own. Throws CommandFailure "usage" that names every mistake. */
 export async function readPlanFile(path: string, modules: readonly PlannableModule[], known: PlanNames = NO_NAMES): Promise<PlanFile> {
-  const json = readJson(await readTextFile(path, "file"));
+  const json = readJson(await readTextFile(path, "file", FILE_BYTES_MAX));
   if (!json.ok) throw usageFailure(`${path} is not JSON: ${json.message}`);
   // Validators sign what they read, so a name that stands twice is a mistake here, not a warning.
   if (json.repeated.length > 0)

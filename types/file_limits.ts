@@ -2,7 +2,10 @@
 
 const MIB = 2 ** 20;
 
-/** Above the largest genesis: 65,536 balances take 12 MB. */
+/** For what people write by hand, and for keys. A scenario with the most faults, 10,000, takes 1 MB. */
+export const SETTINGS_BYTES_MAX = 2 * MIB;
+
+/** For what programs write, and for tables. Above the largest genesis: 65,536 balances take 12 MB. */
 export const FILE_BYTES_MAX = 64 * MIB;
 
 /** For files that grow with a chain: the claims of a million accounts take 150 MB. The runtimes hold no longer text, so no release

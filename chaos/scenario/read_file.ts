@@ -3,7 +3,7 @@
 import path from "node:path";
 import { type DecodedText, decodeText } from "../../node/config/text_file.ts";
 import { FileTooLargeError, readWithinSync } from "../../storage/files/read_within.ts";
-import { FILE_BYTES_MAX, sizeText } from "../../types/file_limits.ts";
+import { SETTINGS_BYTES_MAX, sizeText } from "../../types/file_limits.ts";
 import { mapClusters } from "./clusters.ts";
 import type { ClusterPlan, Scenario } from "./manifest.ts";
 import { formatOf, mistakesText, readScenario } from "./read.ts";
@@ -37,9 +37,9 @@ function withFilesIn(directory: string, plan: ClusterPlan): ClusterPlan {
 
 function readText(file: string): DecodedText | undefined {
   try {
-    return decodeText(readWithinSync(file, FILE_BYTES_MAX));
+    return decodeText(readWithinSync(file, SETTINGS_BYTES_MAX));
   } catch (error) {
-    if (error instanceof FileTooLargeError) return { ok: false, message: `is larger than ${sizeText(FILE_BYTES_MAX)}` };
+    if (error instanceof FileTooLargeError) return { ok: false, message: `is larger than ${sizeText(SETTINGS_BYTES_MAX)}` };
     // Whatever the other reason, the caller names the file and says what to do.
     return undefined;
   }

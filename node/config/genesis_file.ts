@@ -29,7 +29,7 @@ import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { CommandFailure, messageOf } from "../command/failure.ts";
-import { readJsonFile, type Warn } from "./json_file.ts";
+import { readLargeJsonFile, type Warn } from "./json_file.ts";
 import { amountBelow } from "./whole_number.ts";
 
 export const hex = (bytes: number) => {
@@ -275,7 +275,7 @@ export const genesisSchema = strict({
 
 /** Reads and checks a genesis file. Throws CommandFailure "usage" naming every mistake by its path. */
 export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
-  const { markets, plan, ...json } = await readJsonFile(path, "genesis", genesisSchema, warn);
+  const { markets, plan, ...json } = await readLargeJsonFile(path, "genesis", genesisSchema, warn);
   const genesis: Genesis = {
     ...json,
     ...(markets === undefined ? {} : { markets: marketsFromJson(markets) }),

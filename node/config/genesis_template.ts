@@ -29,7 +29,7 @@ import {
 } from "./genesis_file.ts";
 import { hasEarlierDefaults } from "./genesis_revision.ts";
 import { resolveVenue, templateAsset, templateBalances, templateMarkets, templateRegistrar } from "./genesis_venue.ts";
-import { describeIssues, readJsonFile, type Warn } from "./json_file.ts";
+import { describeIssues, readLargeJsonFile, type Warn } from "./json_file.ts";
 import { type PlannableEntry, plannableOf } from "./named_modules.ts";
 import { NO_NAMES, namesOfGenesis } from "./plan_names.ts";
 import { latestAt, templateModules, withLatestVersions, withNamedModules } from "./template_modules.ts";
@@ -85,7 +85,7 @@ export async function readTemplate(
   warn: Warn,
   { modules = [], complete = (json) => json, revision, isLatest = !hasEarlierDefaults(revision) }: TemplateContext = {},
 ): Promise<GenesisTemplate> {
-  const json = await readJsonFile(path, "template", z.unknown(), warn);
+  const json = await readLargeJsonFile(path, "template", z.unknown(), warn);
   const parse = (given: unknown) => genesisTemplateSchema.safeParse(complete(given));
   const failureOf = (error: Parameters<typeof describeIssues>[0]) =>
     usageFailure(`template ${path} has mistakes:\n${describeIssues(error).join("\n")}`);

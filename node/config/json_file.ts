@@ -2,6 +2,7 @@
  *  file together with what is allowed there. */
 
 import type { z } from "zod";
+import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { readJson } from "./json_text.ts";
 import { readTextFile } from "./text_file.ts";
@@ -14,8 +15,16 @@ export type Warn = (message: string) => void;
 
 /** Reads `path` as JSON of `schema`. `what` names the file's role in messages ("configuration", "genesis"). */
 export async function readJsonFile<T>(path: string, what: string, schema: z.ZodType<T>, warn?: Warn): Promise<T> {
-  const where = `${what} ${path}`;
-  const json = readJson(await readTextFile(path, what));
+  return jsonOf(await readTextFile(path, what), { where: `${what} ${path}`, schema, warn });
+}
+
+/** Like `readJsonFile`, for a file that may list a chain's accounts, such as a genesis. */
+export async function readLargeJsonFile<T>(path: string, what: string, schema: z.ZodType<T>, warn?: Warn): Promise<T> {
+  return jsonOf(await readTextFile(path, what, FILE_BYTES_MAX), { where: `${what} ${path}`, schema, warn });
+}
+
+function jsonOf<T>(text: string, { where, schema, warn }: { where: string; schema: z.ZodType<T>; warn: Warn | undefined }): T {
+  const json = readJson(text);
   if (!json.ok) throw new CommandFailure("usage", `${where} is not JSON: ${json.message}`);
   for (const summary of json.repeated) warn?.(`${where}: ${summary}`);
   return checkJson(json.value, where, schema);

@@ -11,6 +11,8 @@ export type JsonReading =
 /** Nothing of ours nests deeper than 10. */
 export const DEPTH_MAX = 100;
 const REPEATED_MAX = 8;
+/** A value takes far more memory than its text. The largest genesis has about 270,000. */
+const VALUES_MAX = 500_000;
 
 /** Matches whitespace and comments. A no-break space, as in text copied from a web page, counts as a space. No pattern repeats a group,
  *  because each repetition uses the regex engine's stack, which a large file would overflow. */
@@ -31,6 +33,7 @@ class Mistake extends Error {
 export function readJson(text: string): JsonReading {
   const repeated: string[] = [];
   let at = 0;
+  let valueCount = 0;
 
   function take(token: RegExp): string {
     token.lastIndex = at;
@@ -116,6 +119,7 @@ export function readJson(text: string): JsonReading {
   function value(depth: number): unknown {
     const next = peek();
     if (depth > DEPTH_MAX) return fail(`lists and objects go ${DEPTH_MAX} deep at most`);
+    if (++valueCount > VALUES_MAX) return fail(`the file should have ended, since it may have ${VALUES_MAX} values at most`);
     if (next === "{") return object(depth);
     return next === "[" ? list(depth) : scalar("a value is needed here");
   }
@@ -148,7 +152,12 @@ function scalarOf(token: string): unknown {
   return isRounded ? BigInt(token) : value;
 }
 
-function positionOf(text: string, at: number): { readonly line: number; readonly column: number } {
-  const lines = text.slice(0, at).split(/\r\n?|\n/);
-  return { line: lines.length, column: (lines.at(-1) ?? "").length + 1 };
+/** Both count from 1. It makes no list of the lines, which could outgrow the heap. */
+export function positionOf(text: string, at: number): { readonly line: number; readonly column: number } {
+  let [line, start] = [1, 0];
+  for (let index = 0; index < at; index++) {
+    const isEnd = text[index] === "\n" || (text[index] === "\r" && text[index + 1] !== "\n");
+    if (isEnd) [line, start] = [line + 1, index + 1];
+  }
+  return { line, column: at - start + 1 };
 }

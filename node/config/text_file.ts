@@ -1,9 +1,11 @@
 /** Decodes text files as editors save them: UTF-8, with or without a byte-order mark, and UTF-16. Bytes of another encoding cause an
  *  error with their line number, and are never read as other characters. Every text file is decoded here. */
 
+import { getHeapStatistics } from "node:v8";
 import { FileTooLargeError, readWithin, readWithinSync } from "../../storage/files/read_within.ts";
-import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
+import { FILE_BYTES_MAX, SETTINGS_BYTES_MAX } from "../../types/file_limits.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
+import { positionOf } from "./json_text.ts";
 
 export type DecodedText =
   | { readonly ok: true; readonly text: string }
@@ -18,8 +20,11 @@ export function decodeText(bytes: Uint8Array): DecodedText {
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
     // The intended encoding is unknown. A lenient decoder turns the first invalid byte into U+FFFD, which gives its position.
-    const [before = ""] = new TextDecoder(encoding).decode(bytes).split("\uFFFD");
-    return { ok: false, message: `is not in UTF-8: line ${before.split(/\r\n?|\n/).length} holds other bytes; save it as UTF-8` };
+    const lenient = new TextDecoder(encoding).decode(bytes);
+    return {
+      ok: false,
+      message: `is not in UTF-8: line ${positionOf(lenient, lenient.indexOf("\uFFFD")).line} holds other bytes; save it as UTF-8`,
+    };
   }
   if (text.includes("\0")) return { ok: false, message: "is no text, or in an encoding that is not read here; save it as UTF-8" };
   return { ok: true, text };
@@ -34,15 +39,16 @@ function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16
 }
 
 /** Reads a text file. Throws CommandFailure; a missing, oversized or undecodable file is a usage error. `what` names the file's role. */
-export async function readTextFile(path: string, what: string): Promise<string> {
-  return textOf(await readBytes(path, what), `${what} ${path}`);
+export async function readTextFile(path: string, what: string, bytesMax = SETTINGS_BYTES_MAX): Promise<string> {
+  return textOf(await readBytes(path, what, bytesMax), `${what} ${path}`);
 }
 
 /** Like `readTextFile`, but blocks. */
-export const readTextFileSync = (path: string, what: string): string => textOf(readBytesSync(path, what), `${what} ${path}`);
+export const readTextFileSync = (path: string, what: string, bytesMax = SETTINGS_BYTES_MAX): string =>
+  textOf(readBytesSync(path, what, bytesMax), `${what} ${path}`);
 
 /** Like `readTextFile`, but returns the raw bytes. */
-export async function readBytes(path: string, what: string, bytesMax = FILE_BYTES_MAX): Promise<Uint8Array> {
+export async function readBytes(path: string, what: string, bytesMax = SETTINGS_BYTES_MAX): Promise<Uint8Array> {
   try {
     return await readWithin(path, bytesMax);
   } catch (cause) {
@@ -51,13 +57,20 @@ export async function readBytes(path: string, what: string, bytesMax = FILE_BYTE
 }
 
 /** Like `readBytes`, but blocks. */
-export function readBytesSync(path: string, what: string, bytesMax = FILE_BYTES_MAX): Uint8Array {
+export function readBytesSync(path: string, what: string, bytesMax = SETTINGS_BYTES_MAX): Uint8Array {
   try {
     return readWithinSync(path, bytesMax);
   } catch (cause) {
     throw readFailure(cause, { path, what });
   }
 }
+
+/** The rows of a table take up to this many bytes of heap for each byte of its file. */
+const HEAP_PER_TABLE_BYTE = 64;
+
+/** The limit for a file that is parsed into rows: `bytesMax`, or the whole MiB that this process's heap can hold. */
+export const tableBytesMax = (bytesMax = FILE_BYTES_MAX): number =>
+  Math.min(bytesMax, Math.ceil(getHeapStatistics().heap_size_limit / HEAP_PER_TABLE_BYTE / 2 ** 20) * 2 ** 20);
 
 function textOf(bytes: Uint8Array, name: string): string {
   const decoded = decodeText(bytes);

@@ -1,4 +1,4 @@
-/** Parses YAML that people write, with limits on its depth and aliases, and finds the line of a value. */
+/** Parses YAML that people write, with limits on its size, depth and aliases, and finds the line of a value. */
 
 import { CST, type Document, isAlias, isMap, isNode, isScalar, isSeq, Lexer, LineCounter, Parser, parseDocument, visit } from "yaml";
 import { messageOf } from "../command/failure.ts";
@@ -17,16 +17,21 @@ export type YamlText =
 
 /** Aliases let a small text stand for a huge value; our files have no use for more. */
 const ALIASES_MAX = 100;
+/** The library needs about 400 bytes for each word, sign and gap. A scenario with the most faults, 10,000, has 320,000. */
+const LEXEMES_MAX = 400_000;
+const PROBLEMS_MAX = 100;
 
 /** YAML 1.2, in which a key stands once. With the schema `failsafe`, every scalar is the text that was written. */
 export function readYaml(given: string, schema: "core" | "failsafe"): YamlText {
   // A lone carriage return ends a line in YAML, which the parser does not know.
   const text = given.replace(/\r\n?/g, "\n");
-  const tooDeep = nestingMistakeOf(text);
-  if (tooDeep !== undefined) return { ok: false, mistakes: [tooDeep] };
+  const tooMuch = sizeMistakeOf(text) ?? nestingMistakeOf(text);
+  if (tooMuch !== undefined) return { ok: false, mistakes: [tooMuch] };
   const lines = new LineCounter();
-  const document = parseDocument(text, { version: "1.2", schema, uniqueKeys: false, lineCounter: lines, prettyErrors: false });
-  const problems = [...document.errors, ...document.warnings];
+  const document = withoutStacks(() =>
+    parseDocument(text, { version: "1.2", schema, uniqueKeys: false, lineCounter: lines, prettyErrors: false }),
+  );
+  const problems = [...document.errors, ...document.warnings].slice(0, PROBLEMS_MAX);
   const indentation = indentationMistakeOf(text, document);
   if (indentation !== undefined) return { ok: false, mistakes: [indentation] };
   if (problems.length > 0) {
@@ -111,6 +116,24 @@ function offsetOf(parent: unknown, [step, ...rest]: readonly PropertyKey[]): num
   const item = isSeq(parent) && typeof step === "number" ? parent.items[step] : undefined;
   const start = pair?.key ?? item;
   return isNode(start) ? (offsetOf(pair?.value ?? item, rest) ?? start.range?.[0]) : undefined;
+}
+
+/** The library makes an Error for each mistake. In a file of another format, their stacks would fill the heap. */
+function withoutStacks<Result>(run: () => Result): Result {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return run();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+function sizeMistakeOf(text: string): YamlMistake | undefined {
+  let count = 0;
+  for (const _ of new Lexer().lex(text))
+    if (++count > LEXEMES_MAX) return { message: `has more than ${LEXEMES_MAX} words, signs and gaps, which is the limit for YAML` };
+  return undefined;
 }
 
 /** The library recurses once per nesting level when it builds a document. Its parser is iterative, so it checks the depth first. */

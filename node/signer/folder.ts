@@ -10,6 +10,7 @@ import { newSignerState } from "../../engine/signer/state.ts";
 import { type Files, replaceNow } from "../../storage/files/files.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import { toHex } from "../../types/bytes.ts";
+import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { StoreId } from "../../types/ids.ts";
 import { STORE_ID_BYTES } from "../../types/members/members.ts";
@@ -54,7 +55,7 @@ export async function createSignerFolder(given: {
   }
   const keyFile = await keyFileText(keys, passphrase, { cost });
   const signerKey = writeFolder(files, folder, {
-    genesis: await readBytes(given.genesis, "genesis"),
+    genesis: await readBytes(given.genesis, "genesis", FILE_BYTES_MAX),
     keyFile,
     config: { listen, leaseMs, requireProofs: given.requireProofs, nodes },
   });

@@ -15,6 +15,7 @@ import type { Store } from "../../storage/interface.ts";
 import { changeSignerMark } from "../../storage/signer_mark.ts";
 import { blockCodec } from "../../types/blocks/block.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
+import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
@@ -90,7 +91,7 @@ async function writeAndMark(given: ImportOptions, config: NodeConfig, earlier: S
   if (earlier?.phase !== "pending") requireNoRecord(files, folder);
   const passphrase = await readPassphrase(config.passphraseEnv, given.passphraseFile);
   const keys = await readKeyFile(config.keyFile, passphrase, warn);
-  const [keyFile, genesis] = [await readBytes(config.keyFile, "key file"), await readBytes(config.genesis, "genesis")];
+  const [keyFile, genesis] = [await readBytes(config.keyFile, "key file"), await readBytes(config.genesis, "genesis", FILE_BYTES_MAX)];
   const keysInFolder = files.readAll(join(folder, SIGNER_FILES.keys));
   if (dirname(realpathSync(config.keyFile)) === realpathSync(folder) || !bytesEqual(keysInFolder ?? keyFile, keyFile))
     throw usageFailure(`${folder} has a key file already; name a new folder`);

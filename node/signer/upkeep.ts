@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { epochOf } from "../../engine/signer/state.ts";
 import type { Files } from "../../storage/files/files.ts";
 import { toHex } from "../../types/bytes.ts";
+import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import type { SigningStop } from "../../types/votes/signing_stop.ts";
 import { usageFailure } from "../command/failure.ts";
 import { formatTable } from "../command/result.ts";
@@ -77,7 +78,7 @@ export async function initSigner(
     validatorKey: validatorKeyOf(keys),
     isStopped: !given.hasNeverSigned,
   });
-  const genesis = await readBytes(given.genesis, "genesis");
+  const genesis = await readBytes(given.genesis, "genesis", FILE_BYTES_MAX);
   return withFolderLocked(given, async () => {
     requireNoRecord(files, folder);
     const used = [join(folder, SIGNER_FILES.config), counterFile].find((path) => path !== undefined && files.exists(path));

@@ -1,6 +1,7 @@
 /** TH4: code cannot be sent to a thread, so the thread imports the release's modules and the operator's application again. */
 
 import { join } from "node:path";
+import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { PROJECT_ROOT } from "../command/paths.ts";
 import { readBytesSync } from "../config/text_file.ts";
@@ -25,7 +26,7 @@ const firstTexts = new Map<string, string>();
  *  CommandFailure "environment" if the package or the application was replaced. */
 export function requireSameCode({ applicationFile }: ModuleListData): void {
   for (const file of [join(PROJECT_ROOT, "package.json"), applicationFile ?? []].flat()) {
-    const text = new TextDecoder().decode(readBytesSync(file, "the file"));
+    const text = new TextDecoder().decode(readBytesSync(file, "the file", FILE_BYTES_MAX));
     if (text !== (firstTexts.get(file) ?? text))
       throw new CommandFailure(
         "environment",

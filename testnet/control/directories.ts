@@ -11,6 +11,7 @@ import * as z from "zod";
 import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
 import { isPrivateDirectory, registryPath } from "../../node/command/testnet_registry.ts";
 import { readTextFileSync } from "../../node/config/text_file.ts";
+import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import { CLUSTERS_MAX } from "../clusters/options.ts";
 import { runningMs } from "../processes/running_time.ts";
 
@@ -110,7 +111,7 @@ export function writeState(directory: TestnetDirectory, state: TestnetState): vo
 /** Undefined if the state file is missing or unreadable. */
 export function readState(directory: TestnetDirectory): TestnetState | undefined {
   try {
-    return stateSchema.safeParse(JSON.parse(readTextFileSync(join(directory.path, "state.json"), "the state"))).data;
+    return stateSchema.safeParse(JSON.parse(readTextFileSync(join(directory.path, "state.json"), "the state", FILE_BYTES_MAX))).data;
   } catch {
     // The file is missing or truncated. The rest of the directory can still be removed.
     return undefined;

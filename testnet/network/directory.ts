@@ -10,6 +10,7 @@ import { decodeText, readBytesSync, readTextFileSync } from "../../node/config/t
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { FileLock } from "../../storage/files/files.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
+import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import { FEE_ASSET } from "./parameters.ts";
 
 export interface RunDirectory {
@@ -51,7 +52,7 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
   };
   const validators = count("v");
   if (validators === 0 || !has("genesis.json") || !has("accounts.json")) return undefined;
-  const genesis = decodeText(readBytesSync(join(path, "genesis.json"), "genesis"));
+  const genesis = decodeText(readBytesSync(join(path, "genesis.json"), "genesis", FILE_BYTES_MAX));
   const json = readJson(genesis.ok ? genesis.text : "");
   // The validators report any other error in the file.
   const { application, assets, balances, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;

@@ -11,7 +11,7 @@ import type { FinalityChoice } from "../../node/command/finality_option.ts";
 import type { Output } from "../../node/command/output.ts";
 import type { RevisionChoice } from "../../node/command/revision_option.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
-import { readJsonFile } from "../../node/config/json_file.ts";
+import { readLargeJsonFile } from "../../node/config/json_file.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
 import type { LoadedApplication } from "../../node/modules/application_file.ts";
 import { fromHex } from "../../types/bytes.ts";
@@ -33,7 +33,7 @@ const accountsSchema = z.object({ issuer: account, accounts: z.array(account) })
 
 /** The funded accounts of a network, without the issuer. */
 export async function readAccounts(path: string): Promise<readonly FundedAccount[]> {
-  return (await readJsonFile(path, "accounts", accountsSchema)).accounts;
+  return (await readLargeJsonFile(path, "accounts", accountsSchema)).accounts;
 }
 
 /** Throws CommandFailure "usage" if the kept genesis names a declaration of the application that its file no longer has. */
@@ -67,7 +67,7 @@ export async function openNetworkFiles(
   const indices = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
   const [genesis, { issuer, accounts }, builders] = await Promise.all([
     readGenesis(join(directory, "genesis.json")),
-    readJsonFile(accountsPath, "accounts", accountsSchema),
+    readLargeJsonFile(accountsPath, "accounts", accountsSchema),
     Promise.all(
       indices(kept.builders).map(async (index) => {
         return builderFilesOf(directory, index, await readKeyFile(join(directory, `b${index}`, "keys.json"), TESTNET_PASSPHRASE));

@@ -1,6 +1,7 @@
 /** FE12: reads a series of load from a CSV file. Each row is one step, and its load is the sum of its columns. */
 
 import { messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
+import { tableBytesMax } from "../../../node/config/text_file.ts";
 import { readWithinSync } from "../../../storage/files/read_within.ts";
 import { LARGE_FILE_BYTES_MAX } from "../../../types/file_limits.ts";
 import { decodePriceFile } from "../../oracles/node/price_file.ts";
@@ -36,7 +37,7 @@ const isNumbering = (points: readonly PricePoint[]): boolean =>
 
 function bytesOf(path: string): Uint8Array {
   try {
-    return readWithinSync(path, LARGE_FILE_BYTES_MAX);
+    return readWithinSync(path, tableBytesMax(LARGE_FILE_BYTES_MAX));
   } catch (error) {
     throw usageFailure(`${WHAT} ${path} ${systemCodeOf(error) === "ENOENT" ? "does not exist" : `cannot be read (${messageOf(error)})`}`);
   }

@@ -3,7 +3,7 @@
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, printResult } from "../../../node/command/result.ts";
-import { readBytes } from "../../../node/config/text_file.ts";
+import { readBytes, tableBytesMax } from "../../../node/config/text_file.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import { csvTextOf } from "../../oracles/node/price_file.ts";
 import { type Evaluation, evaluate, isDetectorBetter } from "../detector/evaluation.ts";
@@ -22,7 +22,7 @@ const ROWS = {
 export async function evaluateFile(file: string, options: SurveilOptions): Promise<void> {
   const accounts = integerOf(options.accounts, { name: "--accounts", min: 10, max: 10_000, fallback: 200 });
   const training = trainingOf(options);
-  const text = csvTextOf(await readBytes(file, "the recording"), `the recording ${file}`);
+  const text = csvTextOf(await readBytes(file, "the recording", tableBytesMax()), `the recording ${file}`);
   try {
     const flow = withOwners(parseRecording(text), { accounts, seed: training.seed });
     const result = evaluate(flow, { ...training, casesPerKind: CASES_PER_KIND });

@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { integer } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
 import { messageOf, usageFailure } from "../../../node/command/failure.ts";
-import { readTextFile } from "../../../node/config/text_file.ts";
+import { readTextFile, tableBytesMax } from "../../../node/config/text_file.ts";
 import { HEIGHT_MAX } from "../../../types/rpc/values.ts";
 import type { LossesView } from "../client/losses.ts";
 import { formatClaims, parseClaims } from "./claims_file.ts";
@@ -19,7 +19,7 @@ export const REPAYMENT_COMMANDS: CommandTable = {
     input: { ...MARKET, "<file>": "CSV with the columns owner, subaccount and amount, as `perp losses --out` writes it" },
     examples: ["perp contract repay BTC-PERP claims.csv --from 0"],
     async run(client, { market, file }) {
-      const payments = parseClaims(await readTextFile(file, "the file of claims"), file);
+      const payments = parseClaims(await readTextFile(file, "the file of claims", tableBytesMax()), file);
       return client.repay({ market, payments, prove: false });
     },
     text({ total, announcements }, { market }) {

@@ -2,15 +2,14 @@
 
 import { gunzipSync } from "node:zlib";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { decodeText, readBytes } from "../../../node/config/text_file.ts";
+import { decodeText, readBytes, tableBytesMax } from "../../../node/config/text_file.ts";
 import { InputError } from "../../../types/assets/units.ts";
+import { sizeText } from "../../../types/file_limits.ts";
 import { type PriceTable, parsePriceTable } from "../prices/price_table.ts";
-
-const TEXT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** It and `series` of its result throw CommandFailure, which names the file. */
 export async function readPriceFile(path: string, what = "the price file"): Promise<PriceTable> {
-  return decodePriceFile(await readBytes(path, what), path, what);
+  return decodePriceFile(await readBytes(path, what, tableBytesMax()), path, what);
 }
 
 /** `readPriceFile` for the bytes of the file at `path`. */
@@ -38,8 +37,8 @@ function unpacked(bytes: Uint8Array, name: string): Uint8Array {
   if (bytes[0] === 0x50 && bytes[1] === 0x4b && bytes[2] === 3) throw usageFailure(`${name} is a workbook or a zip file; save it as CSV`);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
   try {
-    return gunzipSync(bytes, { maxOutputLength: TEXT_BYTES_MAX });
+    return gunzipSync(bytes, { maxOutputLength: tableBytesMax() });
   } catch {
-    throw usageFailure(`${name} is a damaged gzip file, or holds more than ${TEXT_BYTES_MAX / 1024 / 1024} MiB`);
+    throw usageFailure(`${name} is a damaged gzip file, or holds more than ${sizeText(tableBytesMax())}`);
   }
 }

@@ -3,6 +3,7 @@
 import { gzipSync } from "node:zlib";
 import t from "tap";
 import { createStream } from "../../../chaos/trace/streams.ts";
+import { tableBytesMax } from "../../../node/config/text_file.ts";
 import { decodePriceFile } from "../node/price_file.ts";
 import { parsePriceTable } from "../prices/price_table.ts";
 import { planFeeds } from "../sim/testnet/options.ts";
@@ -60,7 +61,7 @@ t.test("decodePriceFile: what is wrong or can be read in two ways is refused wit
     ["a,b,c\nDay\n2025-10-10,1,2", /name all columns in one row/],
     ["time,price\n45940.5,5", /seconds, or days/],
     [gzipSync(CLEAN).subarray(0, 20), /damaged gzip/],
-    [gzipSync(Buffer.alloc(65 * 1024 * 1024), { level: 1 }), /more than 64 MiB/],
+    [gzipSync(Buffer.alloc(65 * 1024 * 1024), { level: 1 }), new RegExp(`more than ${tableBytesMax() / 2 ** 20} MiB`)],
     ["PK\u0003\u0004", /save it as CSV/],
   ];
   for (const [bytes, message] of files)

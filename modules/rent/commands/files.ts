@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
 import { messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
+import { FILE_BYTES_MAX } from "../../../types/file_limits.ts";
 import { type ProvenLeaf, provenLeafFields } from "../../../types/rent/leaf.ts";
 import { type Schema, t } from "../../../types/schema/index.ts";
 import { FIRST_MEMORY, type KeeperMemory, SAMPLE_MAX } from "./keeper/keeper.ts";
@@ -52,7 +53,7 @@ export async function writeMemory(path: string, value: KeeperMemory): Promise<vo
 }
 
 async function readJson<T>(path: string, { what, schema }: { readonly what: string; readonly schema: Schema<T> }): Promise<T> {
-  const text = await readTextFile(path, what);
+  const text = await readTextFile(path, what, FILE_BYTES_MAX);
   let json: unknown;
   try {
     json = JSON.parse(text);

@@ -4,6 +4,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { dropReasonOf } from "../../../ledger/upgrades/drop_reason.ts";
+import { FILE_BYTES_MAX } from "../../../types/file_limits.ts";
 import type { ModuleFailure } from "../../../types/modules/event.ts";
 import { t } from "../../../types/schema/index.ts";
 import { messageOf } from "../../command/failure.ts";
@@ -31,7 +32,9 @@ export function openDroppedPlan({ chainId, dataDirectory, log }: Pick<ServiceCon
       return undefined;
     }
   }
-  let record = existsSync(path) ? attempt(() => recordSchema.read(JSON.parse(readTextFileSync(path, "the record")))) : undefined;
+  let record = existsSync(path)
+    ? attempt(() => recordSchema.read(JSON.parse(readTextFileSync(path, "the record", FILE_BYTES_MAX))))
+    : undefined;
   return {
     note(height, failures) {
       const reason = dropReasonOf(failures);

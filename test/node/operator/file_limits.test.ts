@@ -3,13 +3,19 @@
 import { execFileSync, spawn } from "node:child_process";
 import { statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
 import t from "tap";
 import { readScenarioFile } from "../../../chaos/scenario/read_file.ts";
 import { textOfFile } from "../../../client/dashboard/customers/file_text.ts";
+import { OWN_RUNTIME } from "../../../node/command/paths.ts";
 import { readConfig } from "../../../node/config/config.ts";
+import { readGenesis } from "../../../node/config/genesis_file.ts";
+import { readJson } from "../../../node/config/json_text.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
 import { readStateFile, writeStateFile } from "../../../node/config/state_file.ts";
 import { readTextFileSync } from "../../../node/config/text_file.ts";
+import { readYaml } from "../../../node/config/yaml_text.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { IDENTITY_FILE, readIdentity } from "../../../storage/files/identity_file.ts";
 import { readWithin, readWithinSync } from "../../../storage/files/read_within.ts";
@@ -17,7 +23,7 @@ import { createRealFiles } from "../../../storage/files/real_files.ts";
 
 const MIB = 2 ** 20;
 const stated = blocksOf("docs/reference/resources.md").find(({ markers }) => markers["tested-by"]?.endsWith("file_limits.test.ts"));
-const [usualMib, largeMib, stateMib] = stated.text.match(/\d+(?= MiB)/g).map(Number);
+const [usualMib, genesisMib, largeMib, stateMib] = stated.text.match(/\d+(?= MiB)/g).map(Number);
 const directory = t.testdir();
 
 function fileOf(name: string, content: string | Uint8Array | number): string {
@@ -61,6 +67,22 @@ t.test("readScenarioFile: an oversized scenario or matrix is refused with the li
   t.same(readScenarioFile(fileOf("large.json", usualMib * MIB + 1)), { ok: false, mistakes: [`(file): ${message}`] });
   const scenario = fileOf("far.yaml", "version: 1\nname: far\ntopology: { type: regions, regions: [], matrix: large.json }\n");
   t.equal(readScenarioFile(scenario).mistakes[0], `(file): large.json ${message}`);
+});
+
+t.test("readGenesis: a genesis may be larger than a configuration, up to its own limit", async (t) => {
+  await t.rejects(readGenesis(fileOf("genesis.json", `${" ".repeat(usualMib * MIB)}{}`)), { message: /has mistakes/ });
+  await t.rejects(readGenesis(fileOf("genesis.json", genesisMib * MIB + 1)), { message: `is larger than ${genesisMib} MiB` });
+});
+
+t.test("readJson, readYaml: a small file with too many values is refused before they fill the heap", async (t) => {
+  t.match(readJson(`[${"[],".repeat(500_000)}]`), { ok: false, message: "500000 values at most" });
+  t.match(readYaml(`[${"a,".repeat(200_000)}]`, "core"), { ok: false, mistakes: [{ message: "more than 400000 words" }] });
+});
+
+t.test("tableBytesMax: a small heap lowers the limit of a table", { skip: OWN_RUNTIME !== "node" && "a flag of Node" }, async (t) => {
+  const file = fileURLToPath(new URL("../../../node/config/text_file.ts", import.meta.url));
+  const flags = ["--max-old-space-size=256", "--max-semi-space-size=1", "--print", `require(${JSON.stringify(file)}).tableBytesMax()`];
+  t.equal(Number(execFileSync(process.execPath, flags, { encoding: "utf8" })), 5 * MIB);
 });
 
 t.test("readIdentity, textOfFile: an oversized file of a backup, or one that a customer picks, is refused unread", async (t) => {

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { durationOf } from "../../../../node/command/duration.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
+import { tableBytesMax } from "../../../../node/config/text_file.ts";
 import { readWithinSync } from "../../../../storage/files/read_within.ts";
 import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
 import { testnetSymbolOf } from "../../../../testnet/network/dev_chain.ts";
@@ -109,7 +110,7 @@ function replayOf(values: Values, feeds: number): FeedSettings["replay"] {
 
 function bytesOf(path: string): Uint8Array {
   try {
-    return readWithinSync(path, LARGE_FILE_BYTES_MAX);
+    return readWithinSync(path, tableBytesMax(LARGE_FILE_BYTES_MAX));
   } catch (error) {
     throw usageFailure(
       `the price file ${path} ${systemCodeOf(error) === "ENOENT" ? "does not exist" : `cannot be read (${messageOf(error)})`}`,

@@ -3,7 +3,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "../../../../node/command/failure.ts";
-import { decodeText, readBytes } from "../../../../node/config/text_file.ts";
+import { decodeText, readBytes, tableBytesMax } from "../../../../node/config/text_file.ts";
 import { InputError } from "../../../../types/assets/units.ts";
 import { type CamtDocument, readCamt } from "../../books/camt.ts";
 import { readCsvStatement } from "../../books/csv_statement.ts";
@@ -60,7 +60,7 @@ export async function readFiles(path: string, options: BookOptions): Promise<rea
 async function readOne(path: string, name: string, { encoding }: BookOptions): Promise<StatementFile> {
   // The time is taken first: a file that is replaced meanwhile must not pass for newer than its content.
   const savedMs = Math.floor((await stat(path).catch(() => undefined))?.mtimeMs ?? 0);
-  const bytes = await readBytes(path, "the statement");
+  const bytes = await readBytes(path, "the statement", tableBytesMax());
   const start = new TextDecoder("windows-1252").decode(bytes.subarray(0, 200));
   const it = name === "" ? "it" : name;
   if (/^(PK\p{Cc}|%PDF|ÐÏ|\p{Cc}‹)/u.test(start)) throw new InputError(`${it} is a workbook, a PDF or an archive; save it as CSV or XML`);
