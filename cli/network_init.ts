@@ -47,6 +47,8 @@ export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET
   readonly revision?: string;
   readonly roundTrip?: string;
   readonly deploy?: EngineName;
+  /** No node admits a stranger. */
+  readonly isPrivate?: boolean;
 }
 
 /** The modules of this release, and the revision if one was chosen. */
@@ -89,6 +91,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
         ...chosen,
       }),
     roundTripMs,
+    isPrivate: options.isPrivate,
     accountFiles: chain.files,
     ...founded?.deployed,
     origins: founded?.venue.site.url === undefined ? undefined : [founded.venue.site.url],

@@ -45,6 +45,7 @@ export async function writeReplicaNetwork(directory: string, { hosts, port, ...o
     writeFileSync(join(scratch, "template.json"), JSON.stringify(template));
     const { validators } = await initNetwork(directory, {
       template: join(scratch, "template.json"),
+      isPrivate: true,
       ...(hosts && { hosts: hosts.join(",") }),
       ...(port !== undefined && { port: `${port}`, rpcPort: `${port + count}` }),
     });

@@ -7,6 +7,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import { DatabaseSync } from "node:sqlite";
 import { json } from "node:stream/consumers";
 import { type Client, ReplicaError, type ReplicatedEntry, replicate } from "../client/index.ts";
+import { whyForeignHost } from "../scripts/entries/node.ts";
 
 type Reply = readonly [status: number, body: object];
 
@@ -60,6 +61,9 @@ export async function serve({ client, replicas, file, port }: { client: Client; 
   const replica = replicate({ client, name: "kv", machine, writers: replicas, digests: { replicas }, create: true });
 
   async function respond(request: IncomingMessage): Promise<Reply> {
+    // A web page that points its own name at 127.0.0.1 could otherwise read and write.
+    const foreign = whyForeignHost(request);
+    if (foreign !== undefined) return [403, { error: foreign }];
     const { pathname: key, searchParams } = new URL(`http://localhost${request.url}`);
     if (request.method === "GET") {
       if (!searchParams.has("stale")) await replica.barrier();

@@ -16,7 +16,7 @@ import type { Venue, VenueProgram } from "../../node/venue_file/venue.ts";
 import { ENGINES } from "../../testnet/export/deployment.ts";
 import { MANIFESTS } from "../../testnet/export/kubernetes.ts";
 import { APPLICATION_NOT_COPIED, type EngineName, type Target, targetOf } from "../../testnet/export/options.ts";
-import { type ExportedFile, jsonText, nameOfValidator, type PlacedProgram } from "../../testnet/export/parts.ts";
+import { areBlocksData, type ExportedFile, jsonText, nameOfValidator, type PlacedProgram } from "../../testnet/export/parts.ts";
 import { addressOf, folderOf, type PlacedValidator } from "../../testnet/export/placement.ts";
 import { roundTripMsOf } from "../network_timing.ts";
 import { networkProgramOf, newFolderOf } from "../network_venue.ts";
@@ -82,6 +82,7 @@ export async function deploymentOf(
     validators,
     only: node,
     ownNodes,
+    keepsAllBlocks: areBlocksData(genesis),
     geneses: [genesisFile.text],
     keys: [await readTextFile(join(options.keys, NODE_KEY_FILE), "key file")],
     passphrases: (await passphraseIn(options.keys)).slice(0, 1),

@@ -6,6 +6,7 @@ import { createServer } from "node:http";
 import { extname, join } from "node:path";
 import type { VenueJson } from "../../client/venue_site.ts";
 import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { whyForeignHost } from "../../node/rpc/http/host_check.ts";
 import { headersOf } from "./files.ts";
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -20,15 +21,18 @@ const FILE = /^\/((?:assets\/)?\w[\w.-]*)?(?:\?.*)?$/;
 
 /** Resolves when it listens. Throws CommandFailure. */
 export async function serveSite(directory: string, venue: VenueJson): Promise<{ readonly ended: Promise<unknown> }> {
-  const server = createServer(({ url = "" }, response) => {
+  const origin = new URL(venue.origin);
+  const server = createServer((request, response) => {
+    const foreign = whyForeignHost(request, origin.hostname);
+    if (foreign !== undefined) return void response.writeHead(403, { connection: "close" }).end(`${foreign}\n`);
     const missing = (): void => void response.writeHead(404).end();
-    const [path, name = "index.html"] = FILE.exec(url) ?? [];
+    const [path, name = "index.html"] = FILE.exec(request.url ?? "") ?? [];
     const type = TYPES[extname(name)];
     if (path === undefined || type === undefined) return missing();
     const headers = { ...headersOf(venue), "Content-Type": `${type}; charset=utf-8` };
     readFile(join(directory, name)).then((bytes) => response.writeHead(200, headers).end(bytes), missing);
   });
-  const port = Number(new URL(venue.origin).port || 80);
+  const port = Number(origin.port || 80);
   try {
     await once(server.listen(port, "127.0.0.1"), "listening");
   } catch (cause) {

@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type ServerResponse, STATUS_CODES }
 import type { AddressInfo } from "node:net";
 import { WebSocketServer } from "ws";
 import { keepAccepting } from "../../node/command/accepting.ts";
+import { whyForeignHost } from "../../node/rpc/http/host_check.ts";
 import { readIncomingToEnd } from "../../node/rpc/http/incoming_body.ts";
 import { type ApiVersion, LIMITS, parseJson, Refused } from "./requests.ts";
 import { type Api, Session } from "./socket.ts";
@@ -59,9 +60,11 @@ function routeOf({ url = "" }: IncomingMessage): { readonly path: string; readon
   return url.startsWith(`${V2_PATH}/`) ? { path: url.slice(V2_PATH.length), version: 2 } : { path: url, version: 1 };
 }
 
-/** A foreign `Host` is a name that an attacker has pointed at loopback. The Python SDK's socket sends the gateway's own origin. */
-function whyForeign({ headers: { host = "", origin } }: IncomingMessage): Rejection | undefined {
-  if (!/^(127\.0\.0\.1|localhost)(:\d{1,5})?$/i.test(host)) return [403, `Address this gateway as ${HOST} or localhost.`];
+/** The Python SDK's socket sends the gateway's own origin. */
+function whyForeign(request: IncomingMessage): Rejection | undefined {
+  const foreign = whyForeignHost(request);
+  if (foreign !== undefined) return [403, foreign];
+  const { host, origin } = request.headers;
   return origin === undefined || origin === `http://${host}` ? undefined : [403, "This gateway does not serve web pages."];
 }
 

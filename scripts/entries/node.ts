@@ -10,6 +10,7 @@ import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 
 export type { ConfigFile as NodeConfig } from "../../node/config/config.ts";
 export type { NodeEnd, NodeLogger } from "../../node/embedded/interface.ts";
+export { whyForeignHost } from "../../node/rpc/http/host_check.ts";
 export type { ReplicaNetworkOptions };
 
 export interface NodeOptions extends EmbeddedOptions {

@@ -62,7 +62,7 @@ t.test("init --replica", async (t) => {
   }
 
   await t.test("SM9: a validator that returns late executes the blocks, since state sync would leave its replica a gap", async (t) => {
-    for (const file of configs) t.match(JSON.parse(readFileSync(file, "utf8")), { preferBlockSync: true, history: 64 });
+    for (const file of configs) t.match(JSON.parse(readFileSync(file, "utf8")), { preferBlockSync: true, history: "all", closed: {} });
   });
 
   await t.test("the launcher ends after its replicas, so that a second start finds their ports and files free", async (t) => {

@@ -8,9 +8,11 @@ import t from "tap";
 import { type InitOptions, initNetwork } from "../../cli/network_init.ts";
 import { describeNetwork } from "../../cli/network_text.ts";
 import { runProgram } from "../../cli/program.ts";
+import { rollups } from "../../modules/rollups/api.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
+import { areBlocksData } from "../../testnet/export/parts.ts";
 import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 
@@ -93,6 +95,36 @@ t.test("network init: a template gets only what it leaves open", async (t) => {
     t.match(await readGenesis(path("127.0.0.1", "genesis.json")), genesis);
   }
   t.same((await init({ deploy: "k8s", validators: "1" })).files, ["network.yaml", "v0.yaml"]);
+});
+
+const RAW = { application: "null" };
+const configsOf = ({ path }, names: string) =>
+  Promise.all(names.split(" ").map((name) => readConfig(path("127.0.0.1", name, "config.json"))));
+
+t.test("E33: network init, no network prunes its last copy of a block", async (t) => {
+  const namespaces = { modules: [{ name: "namespaces", parameters: { deposit: "1" } }] };
+  const cases: [InitOptions, template: unknown, names: string, histories: unknown[]][] = [
+    [{}, undefined, "v0 v1", ["all", 64]],
+    [{ closed: true }, undefined, "v0 v1 f0 f1", [64, 64, "all", 64]],
+    [{}, RAW, "v0 v1", ["all", "all"]],
+    [{ closed: true }, namespaces, "v0 v1 f0 f1", ["all", "all", "all", "all"]],
+  ];
+  for (const [options, template, names, histories] of cases) {
+    const configs = await configsOf(await init({ validators: "2", ...options }, template), names);
+    t.same(
+      configs.map(({ history }) => history),
+      histories,
+    );
+  }
+  t.ok(areBlocksData({ application: "ledger", plan: { modules: [rollups] } }));
+});
+
+t.test("CN1: network init, a raw network admits no stranger, at a validator or at a full node", async (t) => {
+  const closedOf = async (options: InitOptions, template: unknown, names: string) =>
+    (await configsOf(await init({ validators: "2", ...options }, template), names)).map(({ closed }) => closed?.ownNodes.length);
+  t.same(await closedOf({}, RAW, "v0 v1"), [0, 0]);
+  t.same(await closedOf({ closed: true }, RAW, "v0 v1 f0 f1"), [2, 2, 0, 0]);
+  t.same(await closedOf({}, undefined, "v0 v1"), [undefined, undefined], "a ledger is public");
 });
 
 t.test("network init: a network on localhost is not exposed to other machines", async (t) => {

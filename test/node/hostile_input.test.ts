@@ -145,7 +145,7 @@ t.test("Z4: more connections than the process may open files, the start has warn
   t.teardown(() => {
     for (const socket of sockets) socket?.destroy();
   });
-  const follow = "GET /v1/events?types=receipt HTTP/1.1\r\nHost: node\r\n\r\n";
+  const follow = "GET /v1/events?types=receipt HTTP/1.1\r\nHost: localhost\r\n\r\n";
   for (const [port, text, count] of [
     [ports.rpc, follow, 1_100] as const,
     [ports.ws, "GET", 1_100] as const,

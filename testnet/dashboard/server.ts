@@ -12,6 +12,7 @@ import { failureOf, messageOf } from "../../node/command/failure.ts";
 import { loopbackUrl } from "../../node/command/testnet_registry.ts";
 import { answerPage, GUARDS, type Site } from "../../node/dashboard/responses.ts";
 import { RPC_LIMITS } from "../../node/limits.ts";
+import { whyForeignHost } from "../../node/rpc/http/host_check.ts";
 import { readIncomingToEnd } from "../../node/rpc/http/incoming_body.ts";
 import { RpcRequest } from "../../node/rpc/http/server.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -142,13 +143,14 @@ async function upgrade(
     void client.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => client.destroy());
   const [, chosen, path = rpcPathOf(request)] = /^\/nodes\/(\d{1,4})(\/v1\/orders(?:\?.*)?)$/.exec(request.url ?? "") ?? [];
   const validator = chosen === undefined ? undefined : Number(chosen);
-  if (!isOwnName(request) || (validator !== undefined && !isOwnPage(request))) refuse("403 Forbidden");
+  if (whyForeignHost(request) !== undefined || (validator !== undefined && !isOwnPage(request))) refuse("403 Forbidden");
   else if (path === undefined) refuse("404 Not Found");
   else if (!(await proxy.tunnel(request, { client, head, path, validator }))) refuse("503 Service Unavailable");
 }
 
 async function answer(request: IncomingMessage, response: ServerResponse, options: Serving): Promise<void> {
-  if (!isOwnName(request)) return sendJson(response, 403, failureJson("foreignName", "ask by 127.0.0.1"));
+  const foreign = whyForeignHost(request);
+  if (foreign !== undefined) return sendJson(response, 403, failureJson("foreignName", foreign));
   const rpcPath = rpcPathOf(request);
   if (rpcPath === undefined) return answerForPage(request, response, options);
   if (options.faucet !== undefined && rpcPath.split("?")[0] === faucetRoute.path) return serveFaucet(request, response, options.faucet);
@@ -178,9 +180,6 @@ async function answerForPage(request: IncomingMessage, response: ServerResponse,
   const { status, headers, body } = await answerPage(pathname, given);
   response.writeHead(status, headers).end(body);
 }
-
-/** Guards against DNS rebinding: any other host name was pointed at this machine by somebody else. */
-const isOwnName = ({ headers }: IncomingMessage): boolean => /^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? "");
 
 /** Other pages in the same browser send another origin. */
 const isOwnPage = ({ headers }: IncomingMessage): boolean => headers.origin === `http://${headers.host}`;

@@ -2,6 +2,7 @@
 
 import { isIPv4 } from "node:net";
 import { stringify } from "yaml";
+import { HOST_NAMES_VARIABLE } from "../../node/rpc/http/host_check.ts";
 import { imageCommentOf, imageOf } from "./image.ts";
 import {
   configurationOf,
@@ -71,6 +72,9 @@ function composeOf(own: readonly PlacedValidator[], parts: NetworkParts): unknow
 
 const urlOf = (placed: PlacedValidator): string => `http://${nameOfValidator(placed)}:${placed.rpcPort}`;
 
+/** Z12: inside its container, a server cannot see that its port is published on the host's loopback. */
+const hostNamesOf = (service: string) => ({ [HOST_NAMES_VARIABLE]: service });
+
 function commandOf({ name, nodes, argumentsOf }: PlacedService, image: string): object {
   return containerOf({ name, image, command: argumentsOf({ nodes: nodes.map(urlOf), seedFile: `${SETTINGS}/${name}/seed` }) });
 }
@@ -79,7 +83,7 @@ function programOf({ name, node, metricsPort, argumentsOf }: PlacedProgram, imag
   const command = argumentsOf({ folder: `${SETTINGS}/${name}`, url: urlOf(node), listenHost: "0.0.0.0" });
   return {
     ...containerOf({ name, image, command }),
-    ...(metricsPort !== undefined && { ports: [`127.0.0.1:${metricsPort}:${metricsPort}`] }),
+    ...(metricsPort !== undefined && { ports: [`127.0.0.1:${metricsPort}:${metricsPort}`], environment: hostNamesOf(name) }),
     env_file: [{ path: `./${name}/environment`, required: false }],
   };
 }
@@ -105,6 +109,7 @@ function serviceOf(placed: PlacedValidator, parts: NetworkParts): unknown {
     image: imageOf(parts.peers),
     command: ["--config", `${settings}/config.json`, "--passphrase-file", `${settings}/passphrase`],
     ports: [...peerPortsOf(placed, parts), `127.0.0.1:${rpcPort}:${rpcPort}`],
+    environment: hostNamesOf(name),
     volumes: [`./${genesisFileOf(placed)}:${SETTINGS}/genesis.json:ro`, `./${name}:${settings}:ro`, `${name}:${STORE}`],
     restart: "unless-stopped",
     logging: loggingOf(),

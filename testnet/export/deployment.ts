@@ -21,7 +21,7 @@ import { composeFiles } from "./compose.ts";
 import { buildCommandOf } from "./image.ts";
 import { kubernetesFiles, serviceName } from "./kubernetes.ts";
 import type { Target } from "./options.ts";
-import { type Engine, type ExportedFile, jsonText, type NetworkProgram, type PlacedService } from "./parts.ts";
+import { areBlocksData, type Engine, type ExportedFile, jsonText, type NetworkProgram, type PlacedService } from "./parts.ts";
 import { type PlacedValidator, perHostOf, placeValidators } from "./placement.ts";
 import { plainFiles } from "./plain.ts";
 import { placeProgramNodes, placePrograms } from "./programs.ts";
@@ -39,6 +39,8 @@ const PASSPHRASE_BYTES = 24;
 export interface NewNetwork {
   /** Called for each cluster. */
   readonly genesisOf: (validators: readonly ValidatorJson[]) => Promise<Genesis>;
+  /** No node admits a stranger. A raw log is always private, since anybody who reaches it could fill it for free. */
+  readonly isPrivate?: boolean | undefined;
   /** The secrets of accounts, which belong to no host. */
   readonly accountFiles: readonly Omit<ExportedFile, "isSecret">[];
   /** Each becomes a service, with the folder of its name among `accountFiles`. */
@@ -99,6 +101,8 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
     validators,
     fullNodes,
     programNodes,
+    isPrivate: network.isPrivate === true || geneses.some(({ application }) => application === "null"),
+    keepsAllBlocks: geneses.some(areBlocksData),
     geneses: geneses.map((genesis) => jsonText(genesisToJson(genesis))),
     services: services.map(({ peer, ...service }) => ({ ...service, nodes: [firstOf(0), firstOf(peer)] })),
     // Without a supervisor, a program runs from its folder in the network's directory.

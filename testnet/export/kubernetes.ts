@@ -8,6 +8,7 @@ import { closedObjects, LABEL, RPC_LABELS } from "./network_policy.ts";
 import {
   configurationOf,
   type Engine,
+  isArchive,
   isClosed,
   type NetworkParts,
   nameOfValidator,
@@ -28,6 +29,8 @@ const STORE = "/var/lib/sealstone";
 /** The uid of the image's user `node`. */
 const USER = 1_000;
 const VOLUME_GIB = 20;
+/** An archive grows without limit, so its operator must extend this in time. */
+const ARCHIVE_VOLUME_GIB = 100;
 /** The rest of the disk is for what `history` does not count: the journal, snapshots, write-ahead logs and the file system itself. */
 const HISTORY_SHARE = 0.7;
 const HISTORY_GB = Math.floor((HISTORY_SHARE * VOLUME_GIB * 2 ** 30) / 1e9);
@@ -182,7 +185,10 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
         volumeClaimTemplates: [
           {
             metadata: { name: "store" },
-            spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: `${VOLUME_GIB}Gi` } } },
+            spec: {
+              accessModes: ["ReadWriteOnce"],
+              resources: { requests: { storage: `${isArchive(placed, parts) ? ARCHIVE_VOLUME_GIB : VOLUME_GIB}Gi` } },
+            },
           },
         ],
       },

@@ -2,6 +2,7 @@
  *  machine contain no key of another. */
 
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import type { Genesis } from "../../types/genesis.ts";
 import type { ModuleService } from "../modules/module_testnet.ts";
 import { listedBy } from "../options/closed_option.ts";
 import type { SignaturesChoice } from "../options/signatures_option.ts";
@@ -15,6 +16,10 @@ export interface NetworkParts extends SignaturesChoice {
   readonly ownNodes?: readonly string[] | undefined;
   /** TN45: if there are any, the validators are closed. */
   readonly fullNodes?: readonly PlacedValidator[] | undefined;
+  /** No node admits a stranger, since the chain's data is not public. */
+  readonly isPrivate?: boolean | undefined;
+  /** The blocks hold data that no snapshot has, so every node is an archive. */
+  readonly keepsAllBlocks?: boolean | undefined;
   /** The full nodes of programs that run on hosts of their own. */
   readonly programNodes?: readonly PlacedValidator[] | undefined;
   /** The files' texts, by cluster. */
@@ -99,7 +104,7 @@ export function configurationOf(own: PlacedValidator, parts: NetworkParts, setti
     listen: [...(listen ?? [`/ip4/0.0.0.0/tcp/${own.port}`, `/ip6/::/tcp/${own.port}`])],
     ...connectionsOf(own, parts, reach),
     rpc: { host: rpcHost, port: own.rpcPort, origins: parts.origins && [...parts.origins] },
-    history: historyGb,
+    history: isArchive(own, parts) ? "all" : historyGb,
     preferBlockSync: parts.programs?.some(({ node, replaysChain }) => node === own && replaysChain) || undefined,
     roundTripMs: parts.roundTripMs,
     signatures: own.isFullNode ? undefined : parts.signatures,
@@ -112,12 +117,27 @@ function connectionsOf(own: PlacedValidator, parts: NetworkParts, reach: (other:
   const others = (nodes: readonly PlacedValidator[] = []) => nodes.filter((other) => other !== own && other.cluster === own.cluster);
   const announce = [addressOf(own)];
   const fullNodes = listedBy(own.validator % parts.validators.length, others(parts.fullNodes)).map(reach);
+  // A closed node could not tell another full node from a stranger. The validators dial this one.
+  if (own.isFullNode && isClosed(parts) && parts.isPrivate === true) return { observer: true, closed: {} };
   if (own.isFullNode && isClosed(parts)) return { observer: true, announce, peers: fullNodes.map((address) => ({ addresses: [address] })) };
   const peers = others(parts.validators).map((other) => ({ validator: other.validator, addresses: [reach(other)] }));
   if (own.isFullNode) return { observer: true, announce, peers };
   if (parts.ownNodes !== undefined) return { peers, closed: { ownNodes: [...parts.ownNodes] } };
-  return isClosed(parts) ? { peers, closed: { ownNodes: fullNodes } } : { announce, peers };
+  if (isClosed(parts)) return { peers, closed: { ownNodes: fullNodes } };
+  return parts.isPrivate === true ? { peers, closed: {} } : { announce, peers };
 }
+
+/** E33: each cluster keeps a copy of every block. Behind closed validators that is a full node, which clients can reach. */
+export function isArchive(own: PlacedValidator, { keepsAllBlocks, fullNodes = [], validators }: NetworkParts): boolean {
+  return keepsAllBlocks === true || own === [...fullNodes, ...validators].find(({ cluster }) => cluster === own.cluster);
+}
+
+/** Those of namespaces and rollups. */
+const LOG_MODULE_IDS = [14, 21];
+
+/** A raw log and a namespace have their entries only in blocks, and so has a rollup its batches. */
+export const areBlocksData = ({ application, plan }: Genesis): boolean =>
+  application === "null" || (plan?.modules ?? []).some(({ id }) => LOG_MODULE_IDS.includes(id));
 
 export const isClosed = ({ fullNodes = [] }: NetworkParts): boolean => fullNodes.length > 0;
 

@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type WebSocket, WebSocketServer } from "ws";
 import { keepAccepting } from "../../../node/command/accepting.ts";
+import { whyForeignHost } from "../../../node/rpc/http/host_check.ts";
 import { MESSAGE_BYTES_MAX } from "../wire/messages.ts";
 
 export interface ListenerOptions {
@@ -29,13 +30,23 @@ const UNSENT_BYTES_MAX = 2 ** 20;
 const HANDSHAKE_MS_MAX = 10_000;
 
 export async function listen({ host, port, connectionsMax, handle, onFailure }: ListenerOptions): Promise<Listener> {
-  const server = createServer({ headersTimeout: HANDSHAKE_MS_MAX, requestTimeout: HANDSHAKE_MS_MAX }, (_, response) => {
-    response.writeHead(426, { connection: "close" }).end("This is a provider or a watchtower of channels. Connect by WebSocket.\n");
+  const server = createServer({ headersTimeout: HANDSHAKE_MS_MAX, requestTimeout: HANDSHAKE_MS_MAX }, (request, response) => {
+    const foreign = whyForeignHost(request, host);
+    const text = foreign ?? "This is a provider or a watchtower of channels. Connect by WebSocket.";
+    response.writeHead(foreign === undefined ? 426 : 403, { connection: "close" }).end(`${text}\n`);
   });
   server.maxConnections = 2 * connectionsMax;
   await once(server.listen(port, host), "listening");
   keepAccepting(server);
-  const upgrades = new WebSocketServer({ server, maxPayload: MESSAGE_BYTES_MAX, clientTracking: false }).on("error", onFailure);
+  const upgrades = new WebSocketServer({
+    server,
+    maxPayload: MESSAGE_BYTES_MAX,
+    clientTracking: false,
+    verifyClient({ req }, decide) {
+      const foreign = whyForeignHost(req, host);
+      decide(foreign === undefined, 403, foreign);
+    },
+  }).on("error", onFailure);
   /** The most recently active is last. */
   const sockets = new Set<WebSocket>();
   const running = new Set<Promise<unknown>>();

@@ -15,6 +15,7 @@ import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.t
 import { allowSharedCaching } from "../../feed/routes.ts";
 import { limitConnections } from "./connections.ts";
 import { failureResponse, type RpcFailure } from "./errors.ts";
+import { whyForeignHost } from "./host_check.ts";
 
 export interface RpcServerOptions {
   readonly app: Hono;
@@ -89,9 +90,12 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   const { host, port } = options;
   const { app } = options;
   const front = admitOrigins(app, options.origins);
-  /** Only browsers send `Origin`. Other requests skip the CORS layer, which would add a third to the cost of a read. */
-  const answer = (request: Request, env: HttpBindings | Http2Bindings) =>
-    env.incoming.headers.origin === undefined ? app.fetch(request, env) : front.fetch(request, env);
+  function answer(request: Request, env: HttpBindings | Http2Bindings): Response | Promise<Response> {
+    const foreign = whyForeignHost(env.incoming as IncomingMessage, host);
+    if (foreign !== undefined) return foreignName(foreign);
+    // Only browsers send `Origin`. Other requests skip the CORS layer, which would add a third to the cost of a read.
+    return env.incoming.headers.origin === undefined ? app.fetch(request, env) : front.fetch(request, env);
+  }
   const sockets = new RpcSockets();
   const { server, taken } = await new Promise<{ server: Server; taken: number }>((resolve, reject) => {
     const starting = serve(
@@ -139,6 +143,14 @@ function admitOrigins(app: Hono, origins: readonly string[]): Hono {
     );
   front.all("*", (context) => app.fetch(context.req.raw, context.env));
   return front;
+}
+
+/** Under many host names, a page could hold all connections unless each is closed. */
+function foreignName(message: string): Response {
+  const advice = 'see "Behind a proxy" in the manual';
+  const response = failureResponse({ status: 403, code: "foreignName", message, canRetry: false, advice });
+  response.headers.set("connection", "close");
+  return response;
 }
 
 function foreignPage(from: string): RpcFailure {

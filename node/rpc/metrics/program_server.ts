@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { Registry } from "prom-client";
 import { keepAccepting } from "../../command/accepting.ts";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { whyForeignHost } from "../http/host_check.ts";
 import { type MetricKinds, metricKindsOf } from "./metric_kinds.ts";
 
 export interface Listening {
@@ -25,7 +26,9 @@ export async function serveProgramMetrics(add: AddMetrics, { host, port }: Liste
   const registry = new Registry();
   add(metricKindsOf(registry));
   const server = createServer((request, response) => {
-    if (request.url?.split("?")[0] !== "/metrics") response.writeHead(404).end();
+    const foreign = whyForeignHost(request, host);
+    if (foreign !== undefined) response.writeHead(403, { connection: "close" }).end(`${foreign}\n`);
+    else if (request.url?.split("?")[0] !== "/metrics") response.writeHead(404).end();
     else void registry.metrics().then((text) => response.writeHead(200, { "content-type": registry.contentType }).end(text));
   });
   server.maxConnections = 32;

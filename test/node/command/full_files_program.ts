@@ -11,7 +11,7 @@ import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { serveProgramMetrics } from "../../../node/rpc/metrics/program_server.ts";
 import { startNode, validatorsOf } from "../../p2p/support.ts";
 
-const HTTP = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
+const HTTP = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n";
 const address = { host: "127.0.0.1", port: 0 };
 const rpc = await startRpcServer({ app: new Hono(), ...address, origins: [], connectionsMax: 8 });
 const metrics = await serveProgramMetrics(() => undefined, address);

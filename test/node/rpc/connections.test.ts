@@ -13,7 +13,7 @@ import { rethrow } from "./growing_node.ts";
 t.setTimeout(120_000);
 
 const H2C = "Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n";
-const request = (line: string, headers = ""): string => `${line} HTTP/1.1\r\nHost: node\r\n${headers}\r\n`;
+const request = (line: string, headers = ""): string => `${line} HTTP/1.1\r\nHost: localhost\r\n${headers}\r\n`;
 
 async function serve(t: Test, connectionsMax: number): Promise<number> {
   const app = createRpcApp({ modules: hostedWith(), core: fakeCore(), requestsMax: 100, onError: rethrow });

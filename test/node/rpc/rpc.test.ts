@@ -277,7 +277,7 @@ t.test("startRpcServer: clients that hang up while they post, no error of ours, 
   for (const type of ["application/octet-stream", "application/json"]) {
     for (const length of ["content-length: 1000", "transfer-encoding: chunked"]) {
       const socket = connect(Number(port), "127.0.0.1");
-      const head = `POST /v1/transactions HTTP/1.1\r\nhost: x\r\ncontent-type: ${type}\r\n${length}\r\n\r\n`;
+      const head = `POST /v1/transactions HTTP/1.1\r\nhost: localhost\r\ncontent-type: ${type}\r\n${length}\r\n\r\n`;
       await new Promise<void>((resolve) => socket.write(`${head}5\r\nabcde\r\n`, () => resolve()));
       await sleep(50);
       socket.destroy();

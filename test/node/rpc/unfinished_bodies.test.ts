@@ -96,7 +96,7 @@ async function serve(t, connectionsMax: number): Promise<number> {
 }
 
 const post = (path: string, length: number): string =>
-  `POST ${path} HTTP/1.1\r\nHost: node\r\nOrigin: http://page\r\nContent-Type: application/octet-stream\r\nContent-Length: ${length}\r\n\r\n`;
+  `POST ${path} HTTP/1.1\r\nHost: localhost\r\nOrigin: http://page\r\nContent-Type: application/octet-stream\r\nContent-Length: ${length}\r\n\r\n`;
 
 t.test("Z11: more unfinished batches than the bound holds, the oldest get busy, others are served, and nothing stays", async (t) => {
   const port = await serve(t, RPC_LIMITS.connectionsMax);

@@ -29,16 +29,20 @@ const PARTS: NetworkParts = {
 const fileOf = (engine: Engine, path: string, change: Partial<NetworkParts> = {}): string =>
   engine({ ...PARTS, ...change }).find((file) => file.path === path)?.text ?? "";
 
-function kubernetesObjects(change: Partial<NetworkParts> = {}) {
-  const [settings, , service, set] = parseAllDocuments(fileOf(kubernetesFiles, "v0.yaml", change)).map((document) => document.toJS());
+function kubernetesObjects(change: Partial<NetworkParts> = {}, file = "v0.yaml") {
+  const [settings, , service, set] = parseAllDocuments(fileOf(kubernetesFiles, file, change)).map((document) => document.toJS());
   return { config: configSchema.parse(JSON.parse(settings.data["config.json"])), service: service.spec, set: set.spec };
 }
 
 t.test("kubernetesFiles: pruning begins while a quarter of the volume is free", async (t) => {
-  const { config, set } = kubernetesObjects();
+  const { config, set } = kubernetesObjects({}, "v1.yaml");
   const volumeGib = Number(/^(\d+)Gi$/.exec(set.volumeClaimTemplates[0].spec.resources.requests.storage)?.[1]);
   const share = (Number(config.history) * 1e9) / (volumeGib * 2 ** 30);
   t.ok(share > 0.5 && share < 0.75, `history takes ${share} of it`);
+});
+
+t.test("Z12: composeFiles, a node answers only to the name of its service, since its port is published on loopback", async (t) => {
+  t.match(parse(fileOf(composeFiles, "a/compose.yaml")).services.v0.environment, { SEALSTONE_HOST_NAMES: "v0" });
 });
 
 t.test("kubernetesFiles: a validator requests the memory that the manual allows, which is above its measured peak", async (t) => {
