@@ -1,6 +1,7 @@
 /** `sealstone account balance`: what an account can spend, verified against a state root that the validators certified. */
 
 import type { Command } from "commander";
+import { fetchAssetCatalog } from "../client/catalog.ts";
 import type { AccountId, Balance, Client } from "../client/index.ts";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../node/cli/client.ts";
 import { tryDeposits } from "../node/cli/deposits.ts";
@@ -58,7 +59,7 @@ export function addBalance(parent: Command): void {
 
 /** The fee asset, and those in which the node reports an account or cold money. */
 async function assetsOf(client: Client, account: AccountId): Promise<readonly number[]> {
-  const { feeAsset, assets } = await client.read((rpc) => rpc.catalog());
+  const { feeAsset, assets } = await client.read((rpc) => fetchAssetCatalog(rpc.call));
   if (assets.length > ASSETS_MAX) warn(`Only the first ${ASSETS_MAX} of ${assets.length} assets were checked. Name another with --asset.`);
   const { lease } = await client.read((rpc) => rpc.account({ account, asset: feeAsset }, { nonces: 0 }));
   const cold = lease === undefined ? [] : (await client.cold({ account })).amounts;

@@ -2,6 +2,7 @@
  *  declarations that the node serves. */
 
 import { Command } from "commander";
+import { isNotFound, lacksRoute } from "../client/http.ts";
 import type { Client, TableClient } from "../client/index.ts";
 import { createRouteCaller } from "../client/route_caller.ts";
 import { declarationHashOf } from "../crypto/table_proof.ts";
@@ -62,7 +63,7 @@ export function addModule(program: Command, ending: Ending): void {
 export async function fetchModules(options: NodeChoice & { readonly chain?: string | undefined }): Promise<ModulesResponse> {
   const call = createRouteCaller({ baseUrl: baseUrlOf(options.node), deadlineMs: REQUEST_DEADLINE_MS });
   const answer = await call(modulesRoute, {});
-  if (!answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound")
+  if (isNotFound(answer) || lacksRoute(answer))
     throw usageFailure(`${nameOf(options.node)} knows no modules: it runs an older release, or a chain whose application is no ledger`);
   if (!answer.ok && answer.failure.type !== "refused") {
     const advice = "is a node running there, and is --node or SEALSTONE_NODE right?";

@@ -13,7 +13,7 @@ import { genesisRoute } from "../types/rpc/chain.ts";
 import type { ResponseOf } from "../types/rpc/route.ts";
 import { LIST_MAX } from "../types/rpc/values.ts";
 import { t } from "../types/schema/index.ts";
-import { type Answer, isNotFound, malformed } from "./http.ts";
+import { type Answer, isNotFound, lacksRoute, malformed } from "./http.ts";
 import type { CallRoute } from "./route_caller.ts";
 import { type Decimal, formatSteps, formatUnits, InputError, parseCount, type Step } from "./units.ts";
 
@@ -100,6 +100,15 @@ export async function fetchCatalog(
   if (!markets.ok && !isNotFound(markets)) return markets;
   const assets = await fetchAssets(call, signal);
   return assets.ok ? { ok: true, value: catalogOf(assets.value, markets.ok ? markets.value : undefined) } : assets;
+}
+
+/** The assets alone, for a caller that needs no markets. Every gateway serves them. */
+export async function fetchAssetCatalog(
+  call: CallRoute,
+  { signal }: { readonly signal?: AbortSignal | undefined } = {},
+): Promise<Answer<Pick<Catalog, "feeAsset" | "assets">>> {
+  const assets = await fetchAssets(call, signal);
+  return assets.ok ? { ok: true, value: catalogOf(assets.value, undefined) } : assets;
 }
 
 /** Joins the responses of `/v1/assets` and `/v1/markets`. It leaves out a market whose assets are not listed. */
@@ -243,7 +252,7 @@ async function fetchAssets(call: CallRoute, signal: AbortSignal | undefined): Pr
   const assets: AssetList["assets"][number][] = [];
   for (let from = 0; assets.length < LIST_MAX; ) {
     const page = await call(assetsRoute, { from }, { signal });
-    if (!page.ok) return isNotFound(page) ? call(genesisRoute, {}, { read: genesisAssetsOf, signal }) : page;
+    if (!page.ok) return isNotFound(page) || lacksRoute(page) ? call(genesisRoute, {}, { read: genesisAssetsOf, signal }) : page;
     const { feeAsset, next } = page.value;
     assets.push(...page.value.assets);
     if (next === null) return { ok: true, value: { feeAsset, assets } };

@@ -14,6 +14,7 @@ import {
   type Fetch,
   isOfNode,
   malformed,
+  nodeLacks,
   type RpcFailure,
   refusalOf,
   request,
@@ -137,7 +138,7 @@ export function firstHeightOf(failure: RpcFailure | undefined): number {
 
 /** Whether the node no longer has the next events. It keeps those of depth for its latest blocks only. */
 const hasMovedOn = (failure: RpcFailure, { types }: Pick<FollowEventsOptions, "types">): boolean =>
-  failure.type === "refused" && (failure.code === "pruned" || (failure.code === "notFound" && types?.includes("depth") === true));
+  (failure.type === "refused" && failure.code === "pruned") || (nodeLacks({ ok: false, failure }) && types?.includes("depth") === true);
 
 interface Following {
   readonly options: Omit<FollowEventsOptions, "baseUrl">;

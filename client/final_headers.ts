@@ -10,7 +10,7 @@ import { type BlockHash, Height } from "../types/ids.ts";
 import { type Certificate, certificateCodec } from "../types/votes/vote.ts";
 import type { CertifiedBlock } from "./answers.ts";
 import { findCertificateError } from "./certified_header.ts";
-import type { RpcFailure } from "./http.ts";
+import { nodeLacks, type RpcFailure } from "./http.ts";
 import type { Rpc } from "./rpc.ts";
 import type { BoundaryError, ValidatorSets } from "./validator_sets.ts";
 
@@ -40,8 +40,7 @@ export function createHeaderProver(rpc: Pick<Rpc, "certificate">, sets: Validato
     const answer = await rpc.certificate(height);
     if (!answer.ok) {
       // A node serves final blocks one by one, as it executes them.
-      const isAwaited = answer.failure.type === "refused" && answer.failure.code === "notFound";
-      return isAwaited ? { ok: false, reason: "notCertified" } : { ok: false, reason: "unanswered", failure: answer.failure };
+      return nodeLacks(answer) ? { ok: false, reason: "notCertified" } : { ok: false, reason: "unanswered", failure: answer.failure };
     }
     const child = decode(answer.value, height);
     return "ok" in child || child.header.parentHash === hashHeader(parent) ? child : { ok: false, reason: "otherBlock" };

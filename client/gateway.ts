@@ -11,12 +11,13 @@ import { createRouteCaller } from "./route_caller.ts";
 import "./codecs.ts";
 import { type ChainId, parseHash } from "../types/ids.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
+import { missingOf, NOT_SERVED } from "../types/rpc/missing.ts";
 import { orderLinkRoute } from "../types/rpc/order_link.ts";
 import { createChainKnowledge } from "./chain_knowledge.ts";
 import { isModuleRead, proveModuleRead } from "./gateway_modules.ts";
 import { type Asking, type Attempt, createNodeSearch, type NodeFailure, type NodeResponse } from "./gateway_nodes.ts";
 import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
-import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, request as send } from "./http.ts";
+import { type Fetch, type HttpAnswer, type HttpRequest, isPassingStatus, RETRY_AFTER_MS_MAX, request as send } from "./http.ts";
 import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
 import { createNodeLightClient, type LightClientOptions } from "./light_client.ts";
 import { type ClientSocket, clientIpOf, createLinkRelay, upgrade } from "./links/gateway.ts";
@@ -75,8 +76,11 @@ const HEADERS = {
 };
 /** An estimate of gas cannot be proven either, and is passed on like a submission. */
 const SUBMISSIONS = ["/v1/transactions", "/v1/transactions/batch", "/v1/gas"];
-const ROUTES = `/v1/status, /v1/genesis, /v1/accounts/ID?asset=N, /v1/transactions/HASH, /v1/sealing, /v1/modules; and POST ${SUBMISSIONS.join(", ")}`;
+const ROUTES = `/v1/status, /v1/genesis, /v1/accounts/ID?asset=N, /v1/transactions/HASH, /v1/sealing, /v1/modules, /v1/markets; and POST ${SUBMISSIONS.join(", ")}`;
 
+const UNSERVED_ROUTE = {
+  error: { code: NOT_SERVED, message: `this gateway answers ${ROUTES}`, canRetry: false, advice: "ask a node for this route" },
+};
 const RETIRED_SET = {
   error: {
     code: "retiredSet",
@@ -166,8 +170,7 @@ export function createGateway(options: GatewayOptions): Gateway {
       const upgraded = method === "GET" ? upgradeAt(url.pathname, request, info) : undefined;
       if (upgraded !== undefined) return upgraded;
       if (method === "GET" && (isRead(url) || isModuleRead(url, modules))) return firstGood(url, { body: undefined, signal });
-      if (method !== "POST" || !SUBMISSIONS.includes(url.pathname))
-        return answerOf(404, { error: { code: "notFound", message: `this gateway answers ${ROUTES}` } });
+      if (method !== "POST" || !SUBMISSIONS.includes(url.pathname)) return answerOf(404, UNSERVED_ROUTE);
       const bytes = await readBody(request, clientIpOf(info));
       if (bytes === "dropped") return answerOf(503, TOO_MANY_BODIES);
       if (bytes === "broken") return answerOf(400, { error: { code: "badRequest", message: "the body broke off; nothing was forwarded" } });
@@ -237,10 +240,13 @@ function attemptOf(answer: HttpAnswer): Attempt {
   const error = objectOf(json.error);
   if (httpStatus === 429 || (httpStatus === 503 && given !== undefined))
     return { type: "busy", response: { httpStatus, json, retryAfterMs: integerOf(error?.retryAfterMs) ?? answer.retryAfterMs } };
-  if (httpStatus >= 500 || (given === undefined && httpStatus < 400))
+  if (isPassingStatus(httpStatus) || (given === undefined && httpStatus < 400))
     return { type: "failed", reason: `HTTP ${httpStatus}`, retryAfterMs: answer.retryAfterMs };
   const response = { httpStatus, json, progress };
-  if (httpStatus >= 400) return { type: "refused", response, rank: 0, claim: `${httpStatus} ${textOf(error?.code)}` };
+  if (httpStatus >= 400) {
+    const missing = missingOf({ missing: textOf(error?.missing), message: textOf(error?.message) });
+    return { type: "refused", response, rank: 0, claim: `${httpStatus} ${textOf(error?.code)} ${missing}` };
+  }
   const accepted = Array.isArray(json.results) ? json.results.map((each: unknown) => objectOf(each)?.status === "accepted") : undefined;
   const rank = accepted?.filter((isAccepted) => isAccepted).length ?? rankOf(json);
   const isPartlyBusy = Array.isArray(json.results) && json.results.some((each: unknown) => objectOf(each)?.canRetry === true);

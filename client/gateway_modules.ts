@@ -16,7 +16,11 @@ interface Upstream {
 const PASSED =
   /^\/v1\/(modules(\/[A-Za-z0-9]{1,32}){0,4}|assets|fees|deposits|boundaries|(certificates|blocks)\/\d{1,15}|transactions\/[0-9a-f]{64}\/proof)$/;
 
-/** True for a route under `/v1/modules`, and for the own path of a query of `modules`. */
+/** What the markets' and perpetuals' clients read. */
+const OF_MARKETS =
+  /^\/v1\/(pretrade|tickers|shards|venue|(markets|margin|accounts\/[0-9a-f]{64}\/(agents?|fills|orders|trades|subaccounts))(\/\w[\w.]{0,63}){0,4})$/;
+
+/** True for a route under `/v1/modules`, for a read of the markets, and for the own path of a query of `modules`. */
 export function isModuleRead({ pathname }: URL, modules: readonly ModuleApi[]): boolean {
   const given = pathname.split("/");
   const matches = (path: string | undefined): boolean => {
@@ -25,7 +29,11 @@ export function isModuleRead({ pathname }: URL, modules: readonly ModuleApi[]): 
       parts?.length === given.length && parts.every((part, index) => (part.startsWith(":") ? given[index] !== "" : part === given[index]))
     );
   };
-  return PASSED.test(pathname) || modules.some(({ queries }) => Object.values(queries).some(({ path }) => matches(path)));
+  return (
+    PASSED.test(pathname) ||
+    OF_MARKETS.test(pathname) ||
+    modules.some(({ queries }) => Object.values(queries).some(({ path }) => matches(path)))
+  );
 }
 
 /** Returns what is added as `proven`, or why the response is rejected. Empty except for a table proof of one of `modules`. */

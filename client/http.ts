@@ -5,6 +5,7 @@ import { unreachable } from "../types/assert.ts";
 import { concatBytes } from "../types/bytes.ts";
 import type { Height } from "../types/ids.ts";
 import { withHttpZone } from "../types/rpc/http_date.ts";
+import { type Missing, missingOf, NOT_SERVED } from "../types/rpc/missing.ts";
 import { type Progress, readProgress } from "../types/rpc/progress.ts";
 import { failure as failureBody } from "../types/rpc/values.ts";
 import { select } from "../types/schema/index.ts";
@@ -38,6 +39,8 @@ export type RpcFailure =
       readonly advice: string;
       /** With `canRetry`: how long the node asks the caller to wait first. */
       readonly retryAfterMs?: number | undefined;
+      /** With the code "notFound": what the node says does not exist. Without it, the response says nothing about the chain. */
+      readonly missing?: Missing | undefined;
       /** With the code "pruned": where the node's history begins, and which of its peers have more. */
       readonly history?: HistoryHint | undefined;
     }
@@ -111,9 +114,28 @@ export function canRetry(failure: RpcFailure): boolean {
 /** A proxy's response has no code of its own, and says nothing about the chain. */
 export const isOfNode = (failure: RpcFailure): boolean => failure.type === "refused" && failure.code !== `http${failure.httpStatus}`;
 
-/** The node itself says that it has no such thing, or no such route. */
-export const isNotFound = (answer: Answer<unknown>): boolean =>
-  !answer.ok && answer.failure.type === "refused" && answer.failure.httpStatus === 404 && isOfNode(answer.failure);
+/** An `Answer`, or a result of a module's client. */
+type Outcome = { readonly ok: boolean; readonly failure?: RpcFailure | undefined };
+
+const refusalIn = ({ failure }: Outcome) => (failure?.type === "refused" ? failure : undefined);
+
+/** CL51: the node says that the thing does not exist on the chain. No other failure may become an empty result. */
+export const isNotFound = (answer: Outcome): boolean => refusalIn(answer)?.missing !== undefined && !lacksRoute(answer);
+
+/** CL51: the value is undefined if the thing is absent. If that is unknown, the failure stays. */
+export const orUndefined = <T>(answer: Answer<T>): Answer<T | undefined> => (isNotFound(answer) ? { ok: true, value: undefined } : answer);
+
+/** The node itself lacks the route, so it also lacks the feature that came with it. A gateway or a proxy never says this. */
+export const lacksRoute = (answer: Outcome): boolean => refusalIn(answer)?.missing === "route";
+
+/** The node itself does not have it, perhaps because it lags or keeps no history. It may still exist. */
+export const nodeLacks = (answer: Outcome): boolean => refusalIn(answer)?.code === "notFound";
+
+/** Any 404, also that of a gateway or a proxy. It is only a reason to ask in another way. */
+export const isUnavailable = (answer: Outcome): boolean => refusalIn(answer)?.httpStatus === 404;
+
+/** RFC 9110, 15.5.9: a busy server, also a node's own, sends a bare 408 if it has not read the request in time. */
+export const isPassingStatus = (httpStatus: number): boolean => httpStatus >= 500 || httpStatus === 429 || httpStatus === 408;
 
 /** How long the node asked the caller to wait, or 0 if it did not say. */
 export function retryAfterMsOf(failure: RpcFailure): number {
@@ -198,21 +220,28 @@ export function malformed(message: string): { readonly ok: false; readonly failu
 }
 
 const HINT = ["oldestHeight", "holders", "archives?"] as const;
-const errorBody = select(failureBody, [{ error: ["code?", "message?", "canRetry?", "advice?", "retryAfterMs?", { "history?": HINT }] }]);
+const errorBody = select(failureBody, [
+  { error: ["code?", "message?", "canRetry?", "advice?", "retryAfterMs?", "missing?", { "history?": HINT }] },
+]);
+/** Gateways up to release 0.7.0 refuse a route with the code "notFound", and with a message that begins like this. */
+const EARLIER_NOT_SERVED = "this gateway answers ";
 
-/** Reads a node's error response. A 5xx or 429 of a proxy, which has no such body, may be retried. */
+/** Reads a node's error response. A 408, 429 or 5xx without such a body may be retried. */
 export function refusalOf({ httpStatus, json, retryAfterMs: ofHeader }: HttpAnswer): RpcFailure {
   const error = errorBody.read(json)?.error;
   // The header has whole seconds only.
   const retryAfterMs = error?.retryAfterMs ?? ofHeader;
+  const code = error?.message?.startsWith(EARLIER_NOT_SERVED) === true ? NOT_SERVED : (error?.code ?? `http${httpStatus}`);
+  const missing = error !== undefined && httpStatus === 404 && code === "notFound" ? missingOf(error) : undefined;
   return {
     type: "refused",
     httpStatus,
-    code: error?.code ?? `http${httpStatus}`,
+    code,
     message: error?.message ?? `the node answered HTTP ${httpStatus}`,
-    canRetry: error?.canRetry ?? (httpStatus >= 500 || httpStatus === 429),
+    canRetry: error?.canRetry ?? isPassingStatus(httpStatus),
     advice: error?.advice ?? "see the node's log",
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
+    ...(missing === undefined ? {} : { missing }),
     ...(error?.history && { history: historyHintOf(error.history) }),
   };
 }
@@ -252,6 +281,3 @@ function parseJson(text: string): unknown {
     return undefined;
   }
 }
-
-/** Takes a node's own "notFound" for the value undefined. */
-export const orUndefined = <T>(answer: Answer<T>): Answer<T | undefined> => (isNotFound(answer) ? { ok: true, value: undefined } : answer);

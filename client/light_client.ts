@@ -17,7 +17,7 @@ import { type CertificateError, type ChainTrust, verifyHeader } from "./certifie
 import { type ChainKnowledge, createChainKnowledge, isBehind, noteProven } from "./chain_knowledge.ts";
 import { createHeaderProver, type ProveHeader } from "./final_headers.ts";
 import { validatorsOf } from "./genesis.ts";
-import type { RpcFailure } from "./http.ts";
+import { nodeLacks, type RpcFailure } from "./http.ts";
 import { type KeyProofFlaw, verifyKeyProof } from "./key_proof.ts";
 import { type ProvenReceipt, verifyReceipt } from "./market_proof.ts";
 import type { Rpc } from "./rpc.ts";
@@ -343,7 +343,7 @@ function createTransactionProofs(rpc: LightClientOptions["rpc"], chain: Chain): 
       }
       const { code, message } = shown?.failure.type === "refused" ? shown.failure : { code: undefined, message: undefined };
       if (code === "busy") return refuse("notCertified");
-      if (shown !== undefined && code !== "notFound") return unanswered(shown);
+      if (shown !== undefined && !nodeLacks(shown)) return unanswered(shown);
       const proven = await place(hash);
       // CL35: the node that was asked for the proof lags behind the one that has answered now.
       if (proven.ok && message === NOT_FINAL_MESSAGE) return refuse("notCertified");
@@ -365,7 +365,7 @@ function createTransactionProofs(rpc: LightClientOptions["rpc"], chain: Chain): 
 /** CL35: for a block that has just been reported as final. A node that lacks it is behind, since a pruned block has another code. */
 function asAwaited<Result extends object>(result: Result | Refusal): Result | Refusal {
   const { failure } = result as { readonly failure?: RpcFailure };
-  return failure?.type === "refused" && failure.code === "notFound" ? refuse("notCertified") : result;
+  return nodeLacks({ ok: false, failure }) ? refuse("notCertified") : result;
 }
 
 type Refusal = Extract<Proven<never>, { readonly ok: false }>;

@@ -43,7 +43,8 @@ interface ProofOptions extends CallOptions {
   readonly order?: WantedOrder | undefined;
 }
 
-/** A chain without markets refuses every call with the code "notFound". So does a node without history, for all but the newest state. */
+/** A chain without markets refuses every call with the code "notFound". So does a node without history, for all but the newest state.
+ *  A thing is absent only if the failure names it in `missing`. */
 export interface MarketRpc {
   markets(options?: CallOptions): Promise<Answer<MarketList>>;
   /** `depth` is the number of price levels per side, 20 by default. */

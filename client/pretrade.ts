@@ -8,7 +8,7 @@ import type { ResponseOf } from "../types/rpc/route.ts";
 import { select } from "../types/schema/index.ts";
 import { HUB } from "../types/shards/limits.ts";
 import { shardsRoute } from "../types/shards/routes.ts";
-import { type Answer, orUndefined } from "./http.ts";
+import { type Answer, isUnavailable, lacksRoute, orUndefined } from "./http.ts";
 import type { BookAnswer, SubaccountAnswer } from "./market_answers.ts";
 import type { Rpc } from "./rpc.ts";
 
@@ -53,7 +53,7 @@ export function createPretradeReader(): (rpc: Node, query: PretradeQuery) => Pro
     const { own, market } = query;
     const answer = await rpc.call(pretradeRoute, { account: own?.owner, subaccount: own?.number, market });
     // A proxy may pass only the routes that it knows.
-    if (answer.ok || answer.failure.type !== "refused" || answer.failure.httpStatus !== 404) return answer;
+    if (!isUnavailable(answer)) return answer;
     const earlier = await readFromEarlier(rpc, query);
     if (earlier.ok) earlierUntilMs = performance.now() + EARLIER_MS;
     return earlier;
@@ -62,13 +62,15 @@ export function createPretradeReader(): (rpc: Node, query: PretradeQuery) => Pro
 
 const NOTHING = { ok: true, value: undefined } as const;
 const readShards = /* @__PURE__ */ select(shardsRoute.response, [{ markets: ["market", "shard"] }]).read;
+/** A release without the route has no shards. */
+const orUnsharded = <T>(answer: Answer<T>): Answer<T | undefined> => (lacksRoute(answer) ? NOTHING : orUndefined(answer));
 
 /** The same from the routes of release 0.5.0. */
 async function readFromEarlier(rpc: Node, { own, market, needsMoney }: PretradeQuery): Promise<Answer<Pretrade>> {
   const [list, agent, shards] = await Promise.all([
     rpc.call(marketsRoute, {}),
     own === undefined ? NOTHING : rpc.agent(own.owner).then(orUndefined),
-    needsMoney === true ? rpc.call(shardsRoute, {}, { read: readShards }).then(orUndefined) : NOTHING,
+    needsMoney === true ? rpc.call(shardsRoute, {}, { read: readShards }).then(orUnsharded) : NOTHING,
   ]);
   if (!list.ok) return list;
   if (!agent.ok) return agent;

@@ -1,8 +1,9 @@
 /** House rules that neither the compiler nor the linter sees: import direction, purity, file and function size, names, headers,
- *  rule numbers, links, overridden limits, unbounded reads. `npm run tidy [FOLDER]` prints one line per finding, `path:line rule message`,
- *  and fails on any. */
+ *  rule numbers, links, overridden limits, unbounded reads, failures taken for absence. `npm run tidy [FOLDER]` prints one line per
+ *  finding, `path:line rule message`, and fails on any. */
 
 import { runCommand } from "../node/command/run.ts";
+import { checkAbsence } from "./tidy/absence.ts";
 import { checkDocuments } from "./tidy/documents.ts";
 import { checkFiles } from "./tidy/files.ts";
 import { checkImports } from "./tidy/imports.ts";
@@ -14,7 +15,9 @@ import { checkReads } from "./tidy/reads.ts";
 /** All findings of the project in `root`, sorted by path and line. */
 export function tidyProject(root: string): Finding[] {
   const project = readProject(root);
-  const findings = [checkImports, checkPurity, checkFiles, checkDocuments, checkOverrides, checkReads].flatMap((check) => check(project));
+  const findings = [checkImports, checkPurity, checkFiles, checkDocuments, checkOverrides, checkReads, checkAbsence].flatMap((check) =>
+    check(project),
+  );
   return findings.sort((a, b) => (a.path === b.path ? a.line - b.line : a.path < b.path ? -1 : 1));
 }
 

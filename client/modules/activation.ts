@@ -2,6 +2,7 @@
 
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { type ModulesResponse, modulesRoute } from "../../types/rpc/module_routes.ts";
+import { isNotFound, lacksRoute } from "../http.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
 import type { Node } from "./nodes.ts";
 import { usableDeclarationOf } from "./served_declaration.ts";
@@ -35,7 +36,7 @@ export function createModuleCheck(): CheckModules {
     if (known !== undefined && performance.now() < known.untilMs && findFailure(known.list, uses) === undefined) return undefined;
     const answer = await node.call(modulesRoute, {}, { signal });
     if (!answer.ok) {
-      const isOlder = answer.failure.type === "refused" && answer.failure.code === "notFound";
+      const isOlder = isNotFound(answer) || lacksRoute(answer);
       return isOlder ? fail("moduleInactive", "The node runs a release without modules.") : unanswered(answer.failure);
     }
     const list = answer.value;

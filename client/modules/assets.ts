@@ -5,7 +5,7 @@ import { isSymbol, SYMBOL_RULE, skeletonOf, symbols } from "../../types/assets/s
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { TableApi } from "../../types/modules/declaration.ts";
-import { findAsset } from "../catalog.ts";
+import { fetchAssetCatalog, findAsset } from "../catalog.ts";
 import { formatUnits, InputError } from "../units.ts";
 import { inputError, orThrow, show } from "./errors.ts";
 import type { TableClient } from "./interface.ts";
@@ -59,7 +59,7 @@ export function createAssetResolver(session: Session): ResolveAsset {
 
   /** One node's word. If it has no such asset, the error lists those that it has. */
   async function reported(name: string | number) {
-    const catalog = await readRpc(session, (rpc) => rpc.catalog());
+    const catalog = await readRpc(session, (rpc) => fetchAssetCatalog(rpc.call));
     return asInput(() => findAsset(catalog, name));
   }
 

@@ -1,6 +1,7 @@
 /** Payments, balances and the faucet, with decimal amounts and symbols. */
 
 import type { AccountId, Height } from "../../types/ids.ts";
+import { isUnavailable } from "../http.ts";
 import { openAccount, transfer } from "../operations.ts";
 import { findCold } from "../rent/cold.ts";
 import { type FaucetReceipt, type FaucetRequest, requestFunds } from "../testnet.ts";
@@ -191,8 +192,7 @@ export async function faucet({ session }: PaymentContext, options: FaucetOptions
   const sent = await session.nodes.ask(async ({ connection }) => {
     const answer = await requestFunds(connection, request);
     if (answer.ok) return answer;
-    const hasNone = answer.failure.type === "refused" && answer.failure.httpStatus === 404;
-    return hasNone ? fail("noFaucet") : unanswered(answer.failure);
+    return isUnavailable(answer) ? fail("noFaucet") : unanswered(answer.failure);
   }, signal);
   const { value } = orThrow(sent, { what: "The faucet did not pay" });
   session.seen.noteWritten({ height: value.height, isProven: false });

@@ -2,13 +2,15 @@
 
 import type { AccountId } from "../../types/ids.ts";
 import { agentsRoute } from "../../types/markets/history_routes.ts";
+import { modulesRoute } from "../../types/rpc/module_routes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
+import { type Answer, isUnavailable, orUndefined } from "../http.ts";
 import { serve, setAgent } from "../market_operations.ts";
-import { orUndefined } from "../markets/context.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError } from "../modules/errors.ts";
 import type { ReadOptions } from "../modules/interface.ts";
 import { builderUnbond } from "../operations.ts";
+import type { Rpc } from "../rpc.ts";
 
 const AGENTS_PER_TRANSACTION = 256;
 /** All that the site's two subaccounts can have. */
@@ -23,7 +25,7 @@ export async function revocationsOf(client: Client, id: AccountId, options: Read
 /** Operations that end the account's own roles. X10: the orders of an account that serves somebody concern that one's subaccount.
  *  AK15: a builder's first key could bid away its bond. */
 export async function leavingOf(client: Client, id: AccountId, options: ReadOptions): Promise<readonly Operation[]> {
-  const service = await client.read(async (rpc) => orUndefined(await rpc.agent(id)), options);
+  const service = await readMarkets(client, (rpc) => rpc.agent(id), options);
   const asset = (await client.chain()).genesis.parameters.feeAsset;
   const { builder } = await client.read((rpc) => rpc.account({ account: id, asset }, { nonces: 0 }), options);
   const isBuilding = typeof builder === "object" && builder.unbondingHeight === undefined;
@@ -53,7 +55,19 @@ export async function endAgents(client: Client, options: ReadOptions = {}): Prom
 }
 
 const agentsOf = async (client: Client, id: AccountId, options: ReadOptions) =>
-  (await client.read(async (rpc) => orUndefined(await rpc.call(agentsRoute, { id })), options))?.agents ?? [];
+  (await readMarkets(client, (rpc) => rpc.call(agentsRoute, { id }), options))?.agents ?? [];
+
+/** Undefined only if the thing is absent (CL51). Where an address does not serve the markets, the list of modules can still show that the
+ *  chain has none. */
+function readMarkets<Value>(client: Client, ask: (rpc: Rpc) => Promise<Answer<Value>>, options: ReadOptions): Promise<Value | undefined> {
+  return client.read<Value | undefined>(async (rpc) => {
+    const answer = orUndefined(await ask(rpc));
+    if (!isUnavailable(answer)) return answer;
+    const list = await rpc.call(modulesRoute, {}, { signal: options.signal });
+    const hasNone = list.ok && ![...list.value.modules, ...list.value.configured].some(({ name }) => name === "markets");
+    return hasNone ? { ok: true, value: undefined } : answer;
+  }, options);
+}
 
 const revocationOf = ({ key, subaccount }: { readonly key: AccountId; readonly subaccount: number }): Operation =>
   setAgent({ subaccount, key, rights: "none" });

@@ -1,6 +1,7 @@
 /** CL42: the markets behind CCXT's symbols. A new tick replaces a market, and its symbol then stands for both. */
 
 import { type Catalog, isSettled, type MarketInfo } from "../../client/catalog.ts";
+import { nodeLacks } from "../../client/http.ts";
 import { orThrow } from "../../client/modules/errors.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
 
@@ -72,7 +73,7 @@ export class Listing {
     for (const each of perpetuals) {
       const read = await module.events.tickSet({ where: { market: each.market }, count: 1 }, { minHeight });
       // A node that keeps no events must still serve a bot.
-      if (!read.ok && "failure" in read && read.failure.type === "refused" && !read.failure.canRetry) return;
+      if (nodeLacks(read)) return;
       const change = orThrow(read, { what: "The changes of ticks could not be read" }).value.events[0]?.fields;
       if (change !== undefined || isSettled(each)) this.#changes.set(each.market, change);
     }

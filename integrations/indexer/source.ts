@@ -1,12 +1,13 @@
 /** Reads blocks from a node, and sorts its failures into those that may pass and those that need the operator. */
 
-import type { Answer } from "../../client/http.ts";
+import { type Answer, nodeLacks } from "../../client/http.ts";
 import type { Rpc } from "../../client/rpc.ts";
 import { nameOf } from "../../node/cli/node_option.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { decodeReplayBlocks, type ReplayBlock } from "../../storage/logs/replay_codec.ts";
 import { BLOCK_BYTES_MAX } from "../../types/blocks/block.ts";
 import { Height } from "../../types/ids.ts";
+import { NOT_SERVED } from "../../types/rpc/missing.ts";
 import { replayRoute } from "../../types/rpc/replay.ts";
 import { Unavailable } from "./database/database.ts";
 
@@ -29,7 +30,7 @@ export async function fetchBlocks(rpc: Rpc, from: number, signal?: AbortSignal):
     const advice = `The index is unchanged. Catch up from an archive with --node: ${archives}`;
     throw new CommandFailure("usage", `the index needs the blocks from height ${from} on, but ${refusal.message}. ${advice}`);
   }
-  if (refusal?.code === "notFound")
+  if (nodeLacks(answer) || refusal?.code === NOT_SERVED)
     throw new CommandFailure("usage", `the node does not serve ${replayRoute.path}. Name a node of this release, and no gateway`);
   return responseOf(answer);
 }

@@ -1,6 +1,7 @@
 /** OM9: finds what became of orders and triggers in the node's state and indexes, whichever program has placed them. */
 
 import { pause } from "../../client/events.ts";
+import { isUnavailable, type RpcFailure } from "../../client/http.ts";
 import type { OrderStatus, SubaccountAnswer } from "../../client/market_answers.ts";
 import { orUndefined } from "../../client/markets/context.ts";
 import type { Client } from "../../client/modules/client.ts";
@@ -97,7 +98,7 @@ export class Lookup {
   /** False if the node has not indexed this block in time, or does not say. */
   async awaitIndex({ owner }: SubaccountId, height: number): Promise<boolean> {
     const read = () => this.client.read((rpc) => rpc.fills({ account: owner, count: 1 }));
-    return (await poll(async () => (await read()).toHeight >= height || undefined).catch(() => false)) === true;
+    return (await poll(async () => (await read()).toHeight >= height || undefined).catch(() => undefined)) === true;
   }
 
   /** The trigger that has sent this order, at `toMs` or earlier. */
@@ -121,7 +122,7 @@ export class Lookup {
     let before: string | undefined;
     for (let count = 0; count < TRIGGER_PAGES_MAX; count++) {
       const query = { id: owner, subaccount: number, toMs, before, count: HISTORY_PAGE_MAX };
-      const page = await this.client.read(async (rpc) => orUndefined(await rpc.call(triggerHistoryRoute, query)));
+      const page = await this.client.read((rpc) => rpc.call(triggerHistoryRoute, query)).catch(unlessUnavailable);
       if (page === undefined) return findEvent();
       const found = page.triggers.find(fits);
       if (found !== undefined) return found;
@@ -185,7 +186,8 @@ export class Lookup {
   }
 
   async #findOrder(name: OrderName, minHeight: number): Promise<Found | undefined> {
-    const outcome = await this.#statusOf(name, minHeight);
+    const status = this.#statusOf(name, minHeight);
+    const outcome = await status.catch(unlessUnavailable);
     const known = this.sent.known(name);
     if (outcome !== undefined && (outcome.status !== "open" || known !== undefined))
       return foundOf(known?.market === outcome.market ? known : { ...name, market: outcome.market, side: outcome.side }, outcome);
@@ -194,7 +196,8 @@ export class Lookup {
     if (resting !== undefined && outcome === undefined) return this.#foundOfResting(name.account, resting);
     if (resting !== undefined) return { terms: this.#termsOfResting(name.account, resting), state: "open", outcome };
     if (outcome !== undefined) return foundOf({ ...name, market: outcome.market, side: outcome.side }, outcome);
-    if (known === undefined) return undefined;
+    // The order is not in the book, and only a history can say whether it ever was.
+    if (known === undefined) return status.then(() => undefined);
     throw notIndexed(name);
   }
 
@@ -237,7 +240,7 @@ export class Lookup {
     if (fired?.state === "open") return fired;
     const terms = this.#termsOfResting(account, order);
     const isUntouched = terms.height !== undefined && terms.size === order.size;
-    const outcome = isUntouched ? undefined : await this.#statusOf(terms, 0);
+    const outcome = isUntouched ? undefined : await this.#statusOf(terms, 0).catch(unlessUnavailable);
     if (outcome?.status === "open" && outcome.openSize === order.size) return { terms, state: "open", outcome };
     // The index is a moment behind or ahead of the book.
     const size = outcome?.status === "open" ? outcome.filledSize + outcome.openSize : (terms.size ?? order.size);
@@ -302,4 +305,10 @@ function notIndexed({ isTrigger, id }: OrderName): ClientError {
   const advice = "Try again.";
   const message = `${isTrigger ? "trigger" : "order"} ${id} has ended, but the node does not say how. ${advice}`;
   return new ClientError(message, { type: "read", reason: "notIndexed", advice });
+}
+
+/** For a read of a history that the address does not serve, where the caller has another source. */
+function unlessUnavailable(error: unknown): undefined {
+  if (error instanceof ClientError && isUnavailable({ ok: false, failure: error.cause as RpcFailure | undefined })) return undefined;
+  throw error;
 }

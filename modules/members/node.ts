@@ -7,7 +7,7 @@ import type { EpochsCore } from "../../node/machine/epochs.ts";
 import type { NodeModule } from "../../node/modules/interface.ts";
 import type { ModuleService, ServiceContext } from "../../node/modules/service.ts";
 import type { NodeCore } from "../../node/rpc/core.ts";
-import { failureResponse, notFound } from "../../node/rpc/http/errors.ts";
+import { absent, failureResponse } from "../../node/rpc/http/errors.ts";
 import { serve } from "../../node/rpc/http/serve.ts";
 import { servePolled } from "../../node/rpc/http/serve_polled.ts";
 import { BOUNDARIES_MAX, boundaryCodec } from "../../types/blocks/boundary.ts";
@@ -20,7 +20,7 @@ import { type MembersSwitch, markOfSwitch } from "../compat/members_switch.ts";
 
 type Progress = Pick<NodeCore["replica"], "executedHeight" | "isCatchingUp">;
 
-const ONE_SET = notFound("the validator set of this chain is fixed", "GET /v1/genesis tells its validators");
+const ONE_SET = absent("members", "the validator set of this chain is fixed", "GET /v1/genesis tells its validators");
 
 const RULES_1_WARNING =
   'this chain follows epoch rules 1, under which silent candidates can block validator set changes; an upgrade plan that names "members" with unchanged parameters starts epoch rules 2';

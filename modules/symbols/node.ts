@@ -1,12 +1,12 @@
 /** Serves `GET /v1/assets`. A chain without this module has the route too, and its assets have no symbols. */
 
 import type { NodeModule } from "../../node/modules/interface.ts";
-import { failureResponse, notFound } from "../../node/rpc/http/errors.ts";
+import { absent, failureResponse } from "../../node/rpc/http/errors.ts";
 import { serve } from "../../node/rpc/http/serve.ts";
 import { assetsRoute } from "../../types/assets/routes.ts";
 import { symbols } from "./api.ts";
 
-const NO_ASSETS = notFound("this chain's application has no assets", "ask a chain that runs the ledger");
+const NO_ASSETS = absent("ledger", "this chain's application has no assets", "ask a chain that runs the ledger");
 
 export const node: NodeModule = {
   routes: ({ core }) => [

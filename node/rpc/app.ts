@@ -7,7 +7,7 @@ import { serveFeed } from "../feed/routes.ts";
 import { type HostedModule, viewOf } from "../modules/interface.ts";
 import type { NodeCore } from "./core.ts";
 import { viewRoutes } from "./diagnostics/why_height.ts";
-import { busy, failureResponse, notFound } from "./http/errors.ts";
+import { absent, busy, failureResponse } from "./http/errors.ts";
 import { allRoutesOf, type MountedRoutes, mountRoutes } from "./http/serve.ts";
 import { serveAccount } from "./routes/accounts.ts";
 import { serveBeaten } from "./routes/beaten.ts";
@@ -50,7 +50,7 @@ export function createRpcApp(options: RpcAppOptions): Hono {
   const served = [...FIRST_PATHS, ...ofModules, ...LAST_PATHS, ...(core.builder === undefined ? [] : BUILDER_PATHS)];
   app.notFound((context) => {
     const { method, path } = context.req;
-    return failureResponse(notFound(`nothing answers ${method} ${path.slice(0, 80)}`, `see ${served.join(", ")}`));
+    return failureResponse(absent("route", `nothing answers ${method} ${path.slice(0, 80)}`, `see ${served.join(", ")}`));
   });
   app.onError((error) => {
     options.onError(error);

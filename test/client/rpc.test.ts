@@ -1,7 +1,7 @@
 /** CL4, CL5: every response of a node, right, wrong or missing, is a value. The node is a fake behind `fetch`. */
 
 import t from "tap";
-import { canRetry, type RpcFailure } from "../../client/http.ts";
+import { canRetry, orUndefined, type RpcFailure, refusalOf } from "../../client/http.ts";
 import { accountFromSeed } from "../../client/keys.ts";
 import { signOpen } from "../../client/open.ts";
 import { transfer } from "../../client/operations.ts";
@@ -192,6 +192,7 @@ t.test("CL4: createRpc: refusals, broken connections and answers that are none e
     [() => json({ error: { code: "busy", retryAfterMs: "soon" } }, 503), { type: "refused", code: "busy", retryAfterMs: undefined }, true],
     [() => json({ error: {} }, 500), { type: "refused", code: "http500" }, true],
     [() => json({ oops: 1 }, 404), { type: "refused", code: "http404" }, false],
+    [() => new Response(null, { status: 408 }), { type: "refused", code: "http408" }, true],
     [() => new Response("<html>", { status: 502 }), { type: "refused", code: "http502" }, true],
     [() => new Response("", { status: 200 }), { type: "malformed" }, false],
     [() => new Response("null", { status: 200 }), { type: "malformed" }, false],
@@ -238,3 +239,22 @@ function endless(): ReadableStream<Uint8Array> {
 function broken(): ReadableStream<Uint8Array> {
   return new ReadableStream({ pull: (controller) => controller.error(new Error("reset")) });
 }
+
+t.test("CL51: only a response that names the missing thing means absence", async (t) => {
+  const CASES = [
+    [{ code: "notFound", missing: "agent", message: "reworded" }, true],
+    [{ code: "notFound", message: "this account is nobody's agent" }, true],
+    [{ code: "notFound", message: "this chain has no markets" }, true],
+    [{ code: "notFound", missing: "route", message: "nothing answers GET /v1/x" }, false],
+    [{ code: "notFound", message: "nothing answers GET /v1/x" }, false],
+    [{ code: "notFound", missing: "somethingNew", message: "there is no such market" }, false],
+    [{ code: "notFound", message: "this node keeps no history of the markets" }, false],
+    [{ code: "notFound", message: "this gateway answers /v1/status" }, false],
+    [{ code: "notServed" }, false],
+    [{ code: "pruned" }, false],
+    [{ code: "notFound" }, false],
+    [undefined, false],
+  ];
+  for (const [error, isAbsent] of CASES)
+    t.equal(orUndefined({ ok: false, failure: refusalOf({ httpStatus: 404, json: { error } }) }).ok, isAbsent, JSON.stringify(error));
+});

@@ -3,6 +3,7 @@
 import { type AccountId, type BlockHash, Height, type TimestampMs, type TransactionHash } from "../ids.ts";
 import { TRANSACTION_OPERATIONS_MAX, VALIDATORS_MAX } from "../limits.ts";
 import { type JsonSchema, type Schema, t } from "../schema/index.ts";
+import { MISSING_NAMES } from "./missing.ts";
 import { parameter } from "./route.ts";
 
 /** Bounds a list whose length the protocol does not limit, such as peers or open orders. */
@@ -86,7 +87,14 @@ const historyHint = t.object({
 });
 
 export const failure = t
-  .object({ error: t.object({ ...refusal.shape, message: t.string, history: t.optional(historyHint).describe("with `pruned`") }) })
+  .object({
+    error: t.object({
+      ...refusal.shape,
+      message: t.string,
+      missing: t.optional(t.string).describe(`with \`notFound\`: what does not exist, one of ${MISSING_NAMES.join(", ")}`),
+      history: t.optional(historyHint).describe("with `pruned`"),
+    }),
+  })
   .named("Failure");
 
 export const PRUNED = "the node has pruned that height; `error.history` says who may still have it";

@@ -4,7 +4,7 @@ import "../../../client/codecs.ts";
 
 import type { ChainTrust } from "../../../client/certified_header.ts";
 import { validatorsOf } from "../../../client/genesis.ts";
-import type { RpcFailure } from "../../../client/http.ts";
+import { isNotFound, lacksRoute, type RpcFailure } from "../../../client/http.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import { type Failure, fail, unanswered, withAdvice } from "../../../client/modules/failures.ts";
@@ -108,7 +108,7 @@ export async function boundaryOf(client: Client, epoch: number, signal?: AbortSi
     async (rpc) => {
       const answer = await rpc.boundaries(Epoch.of(epoch), { signal });
       // A chain whose validator set is fixed refuses the request, and its one epoch never ends.
-      return !answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound" ? { ok: true, value: [] } : answer;
+      return isNotFound(answer) || lacksRoute(answer) ? { ok: true, value: [] } : answer;
     },
     { signal },
   );

@@ -1,5 +1,6 @@
 /** What a venue does with its end of a bridge: opening (BR1), routes (BR6), limits (BR7) and the pause (BR8). */
 
+import { fetchAssetCatalog } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
@@ -116,7 +117,7 @@ function unitsOf(decimal: string, decimals: number): bigint {
 }
 
 async function freeNumberOf(client: Client): Promise<number> {
-  const taken = new Set((await client.read((rpc) => rpc.catalog())).assets.map(({ asset }) => asset));
+  const taken = new Set((await client.read((rpc) => fetchAssetCatalog(rpc.call))).assets.map(({ asset }) => asset));
   let asset = 1;
   while (taken.has(asset)) asset++;
   return asset;

@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import { gasOf } from "../../../client/fees.ts";
-import { isNotFound } from "../../../client/http.ts";
+import { lacksRoute } from "../../../client/http.ts";
 import { transfer } from "../../../client/index.ts";
 import { answered, type NodeChoice, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
@@ -24,7 +24,7 @@ export function addPrices(fees: Command): void {
       const [chain, prices] = await Promise.all([rpc.genesis(), rpc.fees()]);
       const { genesis } = answered(chain, options);
       // A node of an earlier release has no such route, and only fixed fees.
-      const isEarlier = isNotFound(prices) && genesis.application === "ledger";
+      const isEarlier = lacksRoute(prices) && genesis.application === "ledger";
       const quote = isEarlier
         ? fixedQuoteOf(genesis.parameters, answered(await rpc.status(), options).executedHeight)
         : answered(prices, options);

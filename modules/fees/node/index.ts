@@ -1,7 +1,7 @@
 /** The fees in a node: `GET /v1/fees`, the forecast and the metrics. A chain with fixed fees has the route too. */
 
 import type { ModuleView, NodeModule } from "../../../node/modules/interface.ts";
-import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
+import { absent, failureResponse } from "../../../node/rpc/http/errors.ts";
 import { serve } from "../../../node/rpc/http/serve.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../../../types/fees/prices.ts";
 import { feesRoute, fixedQuoteOf, gasFieldsOf } from "../../../types/fees/routes.ts";
@@ -9,7 +9,7 @@ import type { ResponseOf } from "../../../types/rpc/route.ts";
 import { serveForecast } from "./forecast_route.ts";
 import { type FeesService, startFees } from "./service.ts";
 
-const NO_FEES = notFound("this chain's application has no fees", "ask a chain that runs the ledger");
+const NO_FEES = absent("ledger", "this chain's application has no fees", "ask a chain that runs the ledger");
 
 export const node: NodeModule<FeesService> = {
   start: startFees,

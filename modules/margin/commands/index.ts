@@ -1,5 +1,7 @@
 /** The commands of margin. */
 
+import { lacksRoute, type RpcFailure } from "../../../client/http.ts";
+import type { ClientError } from "../../../client/modules/errors.ts";
 import { integer, NODE } from "../../../node/cli/command_input.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { DEFAULT_CONTRACT_FEES, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
@@ -54,7 +56,10 @@ export const commands: ModuleCommands = {
       // A node of an older release lacks the second query, and its chain has the allowance.
       run: async (client, { asset, count = 10 }) => ({
         risk: await client.risk({ asset, count }),
-        terms: await client.profitTerms().catch(() => undefined),
+        terms: await client.profitTerms().catch((error: ClientError) => {
+          if (!lacksRoute({ ok: false, failure: error.cause as RpcFailure | undefined })) throw error;
+          return undefined;
+        }),
       }),
       text: ({ risk, terms }) => describeRisk(risk, terms),
       json: ({ risk }) => risk,

@@ -2,7 +2,7 @@
 
 import type { ActiveModule } from "../../../ledger/modules/reader.ts";
 import type { EventTopics } from "../../../node/modules/interface.ts";
-import { busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
+import { absent, busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type HandlerResult, type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
@@ -24,7 +24,7 @@ const NO_HISTORY = notFound(
   'see /v1/modules, or ask another node; its operator may have switched the history off ("rpc.history" of the configuration)',
 );
 const BEHIND = busy("this node's history of margin accounts is not at the height of its state");
-const NO_CONTRACT = notFound("there is no such perpetual", "see /v1/markets");
+const NO_CONTRACT = absent("market", "there is no such perpetual", "see /v1/markets");
 
 function servedBy(service: MarginNodeService | undefined): Served | undefined {
   const module = service && activeMarginOf(service.ledger);

@@ -51,10 +51,12 @@ export async function sendRaw(options: Trading, ending: Ending, { by, order }: S
   const { height, code, codeName, operationCodeNames } = result.status;
   ending.exitCode = exitCodeOfStatus({ code });
   const own = { owner: account.id, number: options.subaccount };
-  const name = order && code === 0 ? { ...((await servedBy(account.id, options)) ?? own), id: order.id } : undefined;
+  // The order is placed, so a read that fails only leaves its outcome unknown.
+  const agent = order && code === 0 ? orUndefined(await rpc.agent(account.id)) : undefined;
+  const name = order && agent && { ...((agent.ok && agent.value?.serves) || own), id: order.id };
   // Until the node has indexed this block, it may return an earlier order with the same id.
   const isOfThisBlock = (status: { readonly height: number }): boolean => status.height >= height;
-  const outcome = name && (await found(() => rpc.order(name), isOfThisBlock));
+  const outcome = name && agent?.ok ? await found(() => rpc.order(name), isOfThisBlock) : undefined;
   const described =
     name && outcome && (market ? describeOutcome(market, orderViewOf(market, name.id, outcome)) : raw.describeOutcome(name.id, outcome));
   const became = name === undefined ? "" : `; ${described ?? `order ${name.id} was accepted`}`;
@@ -76,10 +78,9 @@ export async function found<Value>(ask: () => Promise<Answer<Value>>, isMeant = 
   return answer.ok && isDone(answer) ? answer.value : undefined;
 }
 
-/** X10: the subaccount that an agent trades for. Undefined if the account is not an agent, or the node does not report it. */
+/** X10: the subaccount that an agent trades for. Undefined if the account is not an agent. */
 export async function servedBy(account: AccountId, options: NodeChoice): Promise<SubaccountId | undefined> {
-  const answer = await rpcOf(options).agent(account);
-  return answer.ok ? answer.value.serves : undefined;
+  return answered(orUndefined(await rpcOf(options).agent(account)), options)?.serves;
 }
 
 /** The market of an open order of `own`, or of the subaccount that its owner serves, in a state that includes `minHeight`. */
@@ -96,10 +97,7 @@ export async function marketOfOrder(
 
 /** Undefined if it is not open. */
 export async function findSubaccount(id: SubaccountId, options: NodeChoice): Promise<SubaccountAnswer | undefined> {
-  const answer = await rpcOf(options).subaccount(id);
-  // A 404 without the node's code comes from a wrong address.
-  const isMissing = !answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound";
-  return isMissing ? undefined : answered(answer, options);
+  return answered(orUndefined(await rpcOf(options).subaccount(id)), options);
 }
 
 async function describeMinimum(market: MarketInfo | number, options: NodeChoice): Promise<string> {

@@ -2,7 +2,7 @@
 
 import type { Asked } from "../../../node/history/keeper.ts";
 import type { ModuleView } from "../../../node/modules/interface.ts";
-import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
+import { absent, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type HandlerResult, type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import { Height } from "../../../types/ids.ts";
 import { subaccountProofCodec } from "../../../types/markets/market_proof.ts";
@@ -32,10 +32,10 @@ import type { CurrentMarkets, MarketsService } from "./service.ts";
 /** The latest trades of a market come from so many heights. */
 const LATEST_HEIGHTS_MAX = 64;
 
-export const NO_MARKETS = notFound("this chain has no markets", "ask a chain that has some");
-const NO_SUBACCOUNT = notFound("there is no such subaccount", "open it first, or name its owner and number");
-const NO_AGENT = notFound("this account is nobody's agent", "it becomes one by the operation agentServe");
-const NO_MARKET = notFound("there is no such market", "see /v1/markets");
+export const NO_MARKETS = absent("markets", "this chain has no markets", "ask a chain that has some");
+const NO_SUBACCOUNT = absent("subaccount", "there is no such subaccount", "open it first, or name its owner and number");
+const NO_AGENT = absent("agent", "this account is nobody's agent", "it becomes one by the operation agentServe");
+const NO_MARKET = absent("market", "there is no such market", "see /v1/markets");
 export const NO_HISTORY = notFound(
   "this node keeps no history of the markets",
   'ask another node; its operator may have switched it off ("rpc.history" of the configuration)',
@@ -170,7 +170,7 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
       ]);
       if (outcome !== undefined) return { id, ...outcome };
       const message = `this node knows no such order up to height ${indexedHeight}`;
-      return failureResponse(notFound(message, "a new one is found a moment after its block"));
+      return failureResponse(absent("order", message, "a new one is found a moment after its block"));
     }),
     serveMarkets(fillsRoute, async ({ id: account, before, count }, { history }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);

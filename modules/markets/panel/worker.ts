@@ -4,7 +4,7 @@ import type { CertifiedAccount } from "../../../client/answers.ts";
 import type { ChainTrust } from "../../../client/certified_header.ts";
 import type { Verdict } from "../../../client/dashboard/proof/questions.ts";
 import type { Node, Tasks } from "../../../client/dashboard/proof/worker.ts";
-import type { Answer } from "../../../client/http.ts";
+import { type Answer, nodeLacks } from "../../../client/http.ts";
 import { type ProvenEvent, type ProvenMarket, verifyHoldings, verifyMarketEvent, verifySlot } from "../../../client/market_proof.ts";
 import type { Rpc } from "../../../client/rpc.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
@@ -43,7 +43,7 @@ async function verified<Value>(
 ): Promise<Verdict<Value>> {
   if (!shown.ok) {
     const { failure } = shown;
-    return { ok: false, reason: failure.type !== "refused" ? "unanswered" : failure.code === "notFound" ? "noProof" : "notCertified" };
+    return { ok: false, reason: failure.type !== "refused" ? "unanswered" : nodeLacks(shown) ? "noProof" : "notCertified" };
   }
   if (shown.value === undefined) return { ok: false, reason: "notCertified" };
   const known = await light.trustOf(shown.value);

@@ -1,5 +1,6 @@
 /** Reads programs and their descriptions, and turns arguments and results from and to text (VM23). The functions throw ClientError. */
 
+import { fetchAssetCatalog } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../../../client/modules/errors.ts";
@@ -133,7 +134,7 @@ export class ProgramReader {
   async decode(description: MethodDescription | undefined, output: Uint8Array): Promise<Record<string, string> | undefined> {
     if (description === undefined) return undefined;
     const hasAssets = description.output.some(({ type }) => type === "asset" || type === "amount");
-    const { assets } = hasAssets ? await this.#client.read((rpc) => rpc.catalog()) : { assets: [] };
+    const { assets } = hasAssets ? await this.#client.read((rpc) => fetchAssetCatalog(rpc.call)) : { assets: [] };
     try {
       const named = assets.map(({ asset: id, symbol, isNamed, decimals }) => ({ id, decimals, symbol: isNamed ? symbol : undefined }));
       return decodeResult(description.output, output, named);

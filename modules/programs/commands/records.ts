@@ -1,5 +1,6 @@
 /** `sealstone program show` and `list`. */
 
+import { fetchAssetCatalog } from "../../../client/catalog.ts";
 import { describeUnits } from "../../../client/modules/assets.ts";
 import { clientOf, succeeded, type TrustChoice } from "../../../node/cli/client.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
@@ -28,7 +29,7 @@ export async function show(name: string, choice: ReadChoice): Promise<void> {
   const record = await client.program.show(name);
   if (record === undefined) throw usageFailure(`there is no program "${name}"; see: sealstone program list`);
   const methods = [...(await client.program.methods(name))].map(signatureOf);
-  const { assets } = await client.read((rpc) => rpc.catalog());
+  const { assets } = await client.read((rpc) => fetchAssetCatalog(rpc.call));
   const balances = [];
   for (const asset of assets.slice(0, ASSETS_MAX)) {
     const { available } = await client.read((rpc) => rpc.account({ account: record.account, asset: asset.asset }, { nonces: 0 }));

@@ -4,7 +4,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { checkLogin } from "../../../client/dashboard/customers/secrets.ts";
-import { accountFromSeed, closeAccount, generateSeed, serve, setAgent } from "../../../client/index.ts";
+import { createGateway } from "../../../client/gateway.ts";
+import { accountFromSeed, closeAccount, createClient, generateSeed, markets, rekey, serve, setAgent } from "../../../client/index.ts";
 import { checkIsAccount } from "../../../client/rekey/deposits.ts";
 import { startSiteChain } from "../../../test/client/dashboard/site_chain.ts";
 import { until } from "../../../test/released/local_nodes.ts";
@@ -58,6 +59,40 @@ async function newVictim() {
   await old.custody.setExit(`0x${"3".repeat(40)}`);
   return { old, seed, thief };
 }
+
+t.test("CL51, AK6: behind a gateway a change ends the agents, and one that serves no markets fails the calls", async (t) => {
+  const { old, seed, thief } = await newVictim();
+  const { chainId } = await old.chain();
+  const gateway = createGateway({ nodes: [url], chainId, deadlineMs: 60_000, ageMsMax: 600_000 });
+  const error = { code: "notFound", message: "this gateway answers /v1/status, /v1/genesis" };
+  const behind = (unserved: RegExp) =>
+    createClient({
+      url: "http://gateway",
+      chainId,
+      account: seed,
+      deadlineMs: 120_000,
+      requestDeadlineMs: 60_000,
+      fetch: async (to, init) => (unserved.test(to) ? Response.json({ error }, { status: 404 }) : gateway.fetch(new Request(to, init))),
+    })
+      .use(markets)
+      .use(rekey);
+  const released = behind(/\/v1\/(markets|pretrade|accounts\/\w+\/)/);
+  for (const call of [
+    () => released.rekey.change({ to: generateSeed() }),
+    () => released.markets.orders(),
+    () => released.markets.order(1),
+  ])
+    await t.rejects(call(), { reason: "unanswered", message: /this gateway answers/ });
+  await t.rejects(released.balance({ asset: "XYZ" }), { message: /has no asset "XYZ"/ }, "assets need no markets");
+
+  const present = behind(/^$/);
+  await present.send([serve(undefined)], { sealed: false });
+  const { id } = await present.markets.buy(ORDER);
+  t.match([await present.markets.orders(), await present.markets.order(id)], [[{ id }], { status: "open" }]);
+  t.equal(await present.markets.order(id + 1), undefined);
+  t.same((await present.rekey.change({ to: generateSeed() })).endedAgents, [thief.account]);
+  await t.rejects(thief.markets.buy(ORDER), { reason: "noRight" });
+});
 
 t.test("AK6: the first transaction alone ends the agents and the account's own service", async (t) => {
   const { old, thief } = await newVictim();

@@ -1,5 +1,6 @@
 /** OR28: one rollup as its user sees it: deposits on the chain, calls at its sequencer, and the payment of what it has withdrawn. */
 
+import { fetchAssetCatalog } from "../../../client/catalog.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import { fail } from "../../../client/modules/failures.ts";
@@ -109,7 +110,7 @@ export class Connection implements Rollup {
   readonly #sequencer = kept(() => this.#meet());
   readonly #methods = kept(() => this.#describe());
   readonly #assets = kept(async (): Promise<readonly NamedAsset[]> => {
-    const { assets } = await this.#client.read((rpc) => rpc.catalog());
+    const { assets } = await this.#client.read((rpc) => fetchAssetCatalog(rpc.call));
     return assets.map(({ asset: id, symbol, decimals }) => ({ id, symbol, decimals }));
   });
   /** The inbox entries that must have run before a call. Undefined: to be read from the chain. */

@@ -1,13 +1,13 @@
 /** The shards in a node: their worker threads, `GET /v1/shards` and the metrics. */
 
 import type { NodeModule } from "../../../node/modules/interface.ts";
-import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
+import { absent, failureResponse } from "../../../node/rpc/http/errors.ts";
 import { serve } from "../../../node/rpc/http/serve.ts";
 import { type ShardsResponse, shardsRoute } from "../../../types/shards/routes.ts";
 import { type ShardsService, startShards } from "./service.ts";
 import { startShardWorkers } from "./threads/workers.ts";
 
-const INACTIVE = notFound("this chain has no shards", 'an upgrade plan with the module "shards" starts them');
+const INACTIVE = absent("shards", "this chain has no shards", 'an upgrade plan with the module "shards" starts them');
 
 export const node: NodeModule<ShardsService> = {
   start: startShards,

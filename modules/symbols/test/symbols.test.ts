@@ -145,7 +145,8 @@ t.test("rpc.catalog: a node without the route gives the assets of its genesis, a
       deadlineMs: 5_000,
       fetch: async (url, init) => (url.includes("/assets") ? assets() : app.request(url, init)),
     }).catalog();
-  t.match(await catalogWith(() => Response.json({ error: { code: "notFound" } }, { status: 404 })), {
+  const error = { code: "notFound", message: "nothing answers GET /v1/assets" };
+  t.match(await catalogWith(() => Response.json({ error }, { status: 404 })), {
     value: { assets: [{ symbol: `asset ${FEE_ASSET}`, isNamed: false }] },
   });
   t.match(await catalogWith(() => new Response(null, { status: 404 })), { ok: false }, "a proxy's 404 says nothing about the node");

@@ -1,5 +1,6 @@
 /** What a wallet knows before it acts: the rollup and its own account, both proven, and its view key (ZK5). */
 
+import { isNotFound, lacksRoute } from "../../../client/http.ts";
 import { type Asset, asInput } from "../../../client/modules/assets.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../../../client/modules/errors.ts";
@@ -72,7 +73,7 @@ export function versionOf({ client }: Context, options: ReadOptions): Promise<Ve
   return client.read(async (_, call) => {
     const answer = await call(modulesRoute, {}, { signal: options.signal });
     // A node without modules: the next read says so.
-    if (!answer.ok) return answer.failure.type === "refused" && answer.failure.code === "notFound" ? { ok: true, value: 1 } : answer;
+    if (!answer.ok) return isNotFound(answer) || lacksRoute(answer) ? { ok: true, value: 1 } : answer;
     return { ok: true, value: answer.value.modules.find(({ id }) => id === api.id)?.version === 1 ? 1 : LATEST_VERSION };
   }, options);
 }

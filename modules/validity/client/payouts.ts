@@ -1,5 +1,7 @@
 /** ZK25: money leaves a rollup only into an open account of its owner. A withdrawal that finds none stays in the rollup. */
 
+import { orThrow } from "../../../client/modules/errors.ts";
+import { fail } from "../../../client/modules/failures.ts";
 import { ownOpening } from "../../../client/modules/own_opening.ts";
 import { type Context, type OwnAccount, type Rollup, rawOf } from "./context.ts";
 
@@ -10,6 +12,7 @@ export interface WithdrawalMark {
 }
 
 const EVENTS_MAX = 100;
+const UNREAD = { what: "The withdrawal is settled, but whether it was paid out could not be read" } as const;
 
 /** Somebody who was only ever paid inside the rollup has no account in its asset. This is a transaction of its own, as a claim is. */
 export async function openPayout({ client }: Context, { asset }: Rollup, signal: AbortSignal | undefined): Promise<void> {
@@ -17,14 +20,14 @@ export async function openPayout({ client }: Context, { asset }: Rollup, signal:
   if (opening.length > 0) await client.send(opening, { sealed: false, signal });
 }
 
-/** Whether a settled withdrawal was not paid out. It is one node's word, and false if no node has the event. */
+/** Whether a settled withdrawal was not paid out. It is one node's word. Throws ClientError if no node has the events. */
 export async function wasKept(context: Context, own: OwnAccount, mark: WithdrawalMark, signal: AbortSignal | undefined): Promise<boolean> {
   const filter = { where: { owner: own.record.owner }, count: EVENTS_MAX };
   const page = await rawOf(context, own.rollup).events.withdrawn(filter, { minHeight: own.height, signal });
-  if (!page.ok) return false;
-  const { events, next, fromHeight } = page.value;
+  const { events, next, fromHeight } = orThrow(page, UNREAD).value;
   const later = events.filter(({ height }) => height > mark.afterHeight);
   const isComplete = later.length < events.length || (next === undefined && fromHeight <= mark.afterHeight + 1);
+  if (!isComplete) orThrow(fail("behind", "The node's latest events do not reach back to it. Check your balances."), UNREAD);
   const ours = later.filter(({ fields }) => fields.rollup === own.scope.rollup && fields.id === own.scope.id).reverse();
-  return isComplete && ours[mark.index]?.fields.isPaid === false;
+  return ours[mark.index]?.fields.isPaid === false;
 }

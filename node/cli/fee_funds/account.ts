@@ -1,7 +1,7 @@
 /** Reads what the account of a client has for its fees. It is one node's word, which can cause a warning or a pause, but no payment. */
 
 import type { Catalog } from "../../../client/catalog.ts";
-import { orUndefined } from "../../../client/markets/context.ts";
+import { lacksRoute } from "../../../client/http.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { costAt, PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
 import { type FeeQuote, fixedQuoteOf } from "../../../types/fees/routes.ts";
@@ -36,7 +36,10 @@ export function feeAccountReader(client: Client): (signal: AbortSignal | undefin
     const [{ chainId, genesis }, { available }, quoted] = await Promise.all([
       client.chain(),
       client.read((rpc) => rpc.account({ account, asset: asset.asset }, { nonces: 0, signal }), how),
-      client.read(async (rpc) => orUndefined(await rpc.fees(how)), how),
+      client.read<FeeQuote | undefined>(async (rpc) => {
+        const answer = await rpc.fees(how);
+        return lacksRoute(answer) ? { ok: true, value: undefined } : answer;
+      }, how),
     ]);
     // A node without that route has the fees of genesis.
     const quote = quoted ?? fixedQuoteOf(genesis.parameters, Height.of(0));

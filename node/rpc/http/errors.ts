@@ -3,6 +3,7 @@
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { Refusal } from "../../../types/application.ts";
 import type { Height } from "../../../types/ids.ts";
+import type { Missing } from "../../../types/rpc/missing.ts";
 import type { failure } from "../../../types/rpc/values.ts";
 import type { Infer } from "../../../types/schema/index.ts";
 
@@ -22,8 +23,14 @@ export function badRequest(message: string, advice: string): RpcFailure {
   return { status: 400, code: "badRequest", message, canRetry: false, advice };
 }
 
+/** This node does not have it, and another one may. Clients conclude nothing about the chain. */
 export function notFound(message: string, advice: string): RpcFailure {
   return { status: 404, code: "notFound", message, canRetry: false, advice };
+}
+
+/** CL51: the thing does not exist. Clients turn only this into an empty result. */
+export function absent(missing: Missing, message: string, advice: string): RpcFailure {
+  return { ...notFound(message, advice), missing };
 }
 
 /** E36: the node has pruned this height. The error names the peers that have it, those with the longest history first. */
@@ -61,8 +68,8 @@ export function refused({ code, canRetry, advice, retryAfterMs }: Refusal): RpcF
 }
 
 export function failureResponse({ status, ...error }: RpcFailure): Response {
-  const { code, message, canRetry, advice, retryAfterMs, history } = error;
+  const { code, message, canRetry, advice, retryAfterMs, missing, history } = error;
   const headers: Record<string, string> = { "content-type": "application/json" };
   if (status === 503) headers["retry-after"] = String(Math.ceil((retryAfterMs ?? RETRY_AFTER_MS) / 1_000));
-  return new Response(JSON.stringify({ error: { code, message, canRetry, advice, retryAfterMs, history } }), { status, headers });
+  return new Response(JSON.stringify({ error: { code, message, canRetry, advice, retryAfterMs, missing, history } }), { status, headers });
 }

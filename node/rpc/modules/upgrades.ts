@@ -12,13 +12,13 @@ import { type PlannedModule, signedPlanCodec, type UpgradePlan } from "../../../
 import { depositsRoute } from "../../../types/rpc/deposits.ts";
 import { modulesRoute, planCheckRoute } from "../../../types/rpc/module_routes.ts";
 import { bodyOf } from "../http/body.ts";
-import { badRequest, failureResponse, notFound } from "../http/errors.ts";
+import { absent, badRequest, failureResponse } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 import { createTrials, createUnsignedTrials } from "./plan_trials.ts";
 
 export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, planCheckRoute, depositsRoute, gasRoute].map((route) =>
-  serve(route, () => failureResponse(notFound("this chain has no modules", 'only the application "ledger" runs them'))),
+  serve(route, () => failureResponse(absent("ledger", "this chain has no modules", 'only the application "ledger" runs them'))),
 );
 
 export function upgradeRoutes(core: ModulesCore): ServedRoute[] {

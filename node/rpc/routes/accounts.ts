@@ -5,10 +5,10 @@ import { withFields } from "../../modules/added_fields.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import { whenReady } from "../../threads/ask.ts";
 import type { NodeCore } from "../core.ts";
-import { failureResponse, notFound } from "../http/errors.ts";
+import { absent, failureResponse } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 
-const NO_ACCOUNTS = notFound("this chain's application has no accounts", "ask a chain that runs the ledger");
+const NO_ACCOUNTS = absent("ledger", "this chain's application has no accounts", "ask a chain that runs the ledger");
 
 export function serveAccount(core: NodeCore, modules: readonly HostedModule[]): ServedRoute {
   const adding = modules.flatMap((hosted) => (hosted.node.account ? { part: hosted.node.account, view: viewOf(hosted, core) } : []));

@@ -8,13 +8,14 @@ import { openTraders } from "./pages_and_stops.ts";
 
 const PERP = "BTC/USD:USD";
 
-const notFound = (): Response => Response.json({ error: { code: "notFound", message: "nothing answers", advice: "" } }, { status: 404 });
+const notFound = (message: string): Response => Response.json({ error: { code: "notFound", message, advice: "" } }, { status: 404 });
 
 /** A node of an earlier release has no histories of margin accounts, and no status for the order of a trigger. */
 function asEarlierRelease(url: string): Response | undefined {
   const { pathname } = new URL(url);
   const isFired = originOfOrderId(Number(/\/orders\/(\d+)$/.exec(pathname)?.[1] ?? 0)) === "trigger";
-  return isFired || /^\/v1\/margin\/accounts\/.*\/(triggers|fills)$/.test(pathname) ? notFound() : undefined;
+  if (isFired) return notFound("this node knows no such order up to height 9");
+  return /^\/v1\/margin\/accounts\/.*\/(triggers|fills)$/.test(pathname) ? notFound(`nothing answers GET ${pathname}`) : undefined;
 }
 
 export async function checkOlderNodes(t: Test): Promise<void> {

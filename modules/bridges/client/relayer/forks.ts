@@ -3,6 +3,7 @@
 
 import "./codecs.ts";
 
+import { nodeLacks } from "../../../../client/http.ts";
 import { ClientError, orThrow } from "../../../../client/modules/errors.ts";
 import { hashHeader } from "../../../../crypto/hashes.ts";
 import { blockHeaderCodec } from "../../../../types/blocks/block.ts";
@@ -96,8 +97,7 @@ class Round {
     while (this.#verdict !== "frozen") {
       const count = before === undefined ? PAGE_COUNTS.first : PAGE_COUNTS.later;
       const read = await target.raw.events.accepted({ where: { bridge: target.bridge }, before, count }, { minHeight: 0, signal });
-      if (!read.ok && read.reason === "unanswered" && read.failure.type === "refused" && read.failure.code === "notFound")
-        throw noHistory();
+      if (nodeLacks(read)) throw noHistory();
       const { value, height } = orThrow(read, READ);
       newest ??= height;
       const events = value.events.filter((event) => event.height > since.height && event.timeMs >= since.timeMs);

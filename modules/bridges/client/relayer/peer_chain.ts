@@ -4,6 +4,7 @@ import "./codecs.ts";
 
 import { certifiedBlockOf } from "../../../../client/answers.ts";
 import { type ChainTrust, findCertificateError } from "../../../../client/certified_header.ts";
+import { nodeLacks } from "../../../../client/http.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { orThrow } from "../../../../client/modules/errors.ts";
 import { fail } from "../../../../client/modules/failures.ts";
@@ -127,7 +128,7 @@ export function certifiedAt({ client, isFast, signal }: Reading, height: number)
       if (!answer.ok) {
         const code = answer.failure.type === "refused" ? answer.failure.code : undefined;
         if (code === "pruned") return { ok: true, value: code };
-        return code === "notFound" || code === "badRequest" ? { ok: true, value: undefined } : answer;
+        return nodeLacks(answer) || code === "badRequest" ? { ok: true, value: undefined } : answer;
       }
       const [header, certificate] = [blockHeaderCodec.decode(answer.value.header), certificateCodec.decode(answer.value.certificate)];
       if (!header.ok || !certificate.ok || header.value.height !== height) return fail("malformedHeader");

@@ -2,7 +2,7 @@
  *  certified state, so no validator is trusted. */
 
 import { verifyAccount } from "../../../../client/account_proof.ts";
-import type { Answer } from "../../../../client/http.ts";
+import { isNotFound } from "../../../../client/http.ts";
 import { verifyHoldings } from "../../../../client/market_proof.ts";
 import type { Rpc } from "../../../../client/rpc.ts";
 import { Unreadable } from "../../../../testnet/modules/checks.ts";
@@ -46,9 +46,6 @@ export function findImbalance(sums: readonly AssetSums[], { knowsAll }: { readon
   throw new Unreadable(`${error}; subaccounts of an earlier run may hold the rest`);
 }
 
-const isMissing = (answer: Answer<unknown>): boolean =>
-  !answer.ok && answer.failure.type === "refused" && answer.failure.code === "notFound";
-
 async function readSums(
   rpc: Pick<Rpc, "subaccount" | "account">,
   { subaccounts, assets, trustOf }: MarketBooks,
@@ -64,7 +61,7 @@ async function readSums(
   const heights = new Set<number>();
   const held = new Map<number, bigint>();
   for (const [index, answer] of shown.entries()) {
-    if (isMissing(answer)) continue;
+    if (isNotFound(answer)) continue;
     const id = subaccounts[index] as SubaccountId;
     const proven = verifyHoldings({ ...id, certified: answer.ok ? answer.value.certified : undefined }, trust);
     if (!proven.ok) return undefined;
