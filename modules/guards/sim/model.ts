@@ -5,8 +5,9 @@ import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import type { FillListener, Framed } from "../../markets/state/service.ts";
 import { guards } from "../api.ts";
 import { forgetCycles } from "./model_cycles.ts";
-import { countMarkouts, isAboveLimit, ModelFills, withRow } from "./model_fills.ts";
+import { ModelFills } from "./model_fills.ts";
 import * as rules from "./model_operations.ts";
+import { countMarkouts, isAboveLimit, withRow } from "./model_tallies.ts";
 
 const UNBOUNDED = 2 ** 30;
 const unanswered = (): undefined => undefined;

@@ -26,6 +26,13 @@ export function cycleLossOf(context: Context, key: { slot: number; asset: number
   return isOn(context) ? min(...cyclesOf(context, key)) : 0n;
 }
 
+/** X548. */
+export function recentCostOf(context: Context, { slot, asset }: { slot: number; asset: number }): bigint {
+  const rows = isOn(context) ? context.tables.costs.list(ALL).entries.filter(({ key }) => key.slot === slot) : [];
+  context.work.chargeAfter(rows.length);
+  return capped(rows.reduce((sum, { key, value }) => sum + (key.origin === asset ? drainedOf(context, value)[1] : 0n), 0n));
+}
+
 export function forgetCycles(context: Context, slot: number): void {
   if (!isOn(context)) return;
   const { costs, cycles } = context.tables;
@@ -76,12 +83,16 @@ function swap(context: Context, { slot, market }: Pick<Key, "slot" | "market">, 
 /** Brings a row of costs to the block's time, adds to it, and returns its amount and cost. */
 function change(context: Context, key: Key, moreGrains: bigint, moreCost: bigint): readonly [bigint, bigint] {
   const { costs } = context.tables;
-  const row = costs.get(key) ?? { grains: 0, cost: 0, countMs: 0 };
-  const kept = BigInt(row.grains) - (BigInt(row.grains) * passedMs(context, row.countMs)) / DRAIN_MS;
-  const [grains, cost] = [capped(kept + moreGrains), capped((BigInt(row.cost) * kept) / BigInt(row.grains || 1) + moreCost)];
+  const [kept, paid] = drainedOf(context, costs.get(key) ?? { grains: 0, cost: 0, countMs: 0 });
+  const [grains, cost] = [capped(kept + moreGrains), capped(paid + moreCost)];
   if (grains === 0n) costs.delete(key);
   else costs.put(key, { grains: Number(grains), cost: Number(cost), countMs: context.block.timeMs });
   return [grains, cost];
+}
+
+function drainedOf(context: Context, row: Readonly<Record<"grains" | "cost" | "countMs", number>>): readonly [bigint, bigint] {
+  const kept = BigInt(row.grains) - (BigInt(row.grains) * passedMs(context, row.countMs)) / DRAIN_MS;
+  return [kept, (BigInt(row.cost) * kept) / BigInt(row.grains || 1)];
 }
 
 function cyclesOf(context: Context, key: { slot: number; asset: number }): readonly [loss: bigint, cycled: bigint] {

@@ -1,89 +1,20 @@
-/** The model of X68, X121, X122, X124, X125, X127, X130 and X540, in BigInt. It reads and writes its rows at every fill, and finds front-runs in
- *  a list of all takers. */
+/** The model of X68, X121, X122, X124, X125, X127, X130, X540 and X548, in BigInt. It reads and writes its rows at every fill, and finds
+ *  front-runs in a list of all takers. */
 
 import { equityOf } from "../../margin/state/service.ts";
 import type { FillListener, FillSide, PendingFill } from "../../markets/state/service.ts";
 import { ORDER_FLAGS, VERDICT } from "../../markets/state/service.ts";
-import { countCycles, cycleLossOf, type SpotTrade } from "./model_cycles.ts";
-import { ALL, type Context, idOf, pauseNow } from "./model_operations.ts";
-
-const [DRAIN_MS, DAY_MS, MAX] = [600_000n, 86_400_000, 2n ** 51n];
-const FIELDS = [
-  "lost",
-  "gained",
-  "gross",
-  "trips",
-  "own",
-  "countMs",
-  "day",
-  "peer",
-  "lead",
-  "bought",
-  "sold",
-  "washTillMs",
-  "washPeer",
-  "frontRuns",
-] as const;
-
-type Row = Record<(typeof FIELDS)[number], bigint>;
-
-const max = (a: bigint, b: bigint): bigint => (a > b ? a : b);
-const min = (a: bigint, b: bigint): bigint => (a < b ? a : b);
-const abs = (a: bigint): bigint => max(a, -a);
-const clamp = (a: bigint): bigint => max(-MAX, min(MAX, a));
-
-/** Brings a row to the block's time, lets `change` work on it, and stores it. */
-export function withRow<T>({ tables, block }: Context, key: { slot: number; asset: number }, change: (row: Row) => T): T {
-  const stored = tables.tallies.get(key);
-  const row = Object.fromEntries(FIELDS.map((name) => [name, BigInt(stored?.[name] ?? 0)])) as Row;
-  const [now, day] = [BigInt(block.timeMs), BigInt(Math.floor(block.timeMs / DAY_MS))];
-  for (const name of ["lost", "gained", "gross", "trips", "own"] as const)
-    row[name] = (row[name] * max(0n, DRAIN_MS - (now - row.countMs))) / DRAIN_MS;
-  if (row.day !== day) for (const name of ["peer", "lead", "bought", "sold", "frontRuns"] as const) row[name] = 0n;
-  Object.assign(row, { countMs: now, day });
-  const result = change(row);
-  tables.tallies.put(key, Object.fromEntries(FIELDS.map((name) => [name, Number(row[name])])) as NonNullable<typeof stored>);
-  return result;
-}
-
-export function countMarkouts(context: Context): void {
-  const { tables, margin, markets, block } = context;
-  for (const { key, value } of tables.markouts.list(ALL).entries.filter((each) => 1_000 * (each.key.second + 5) <= block.timeMs)) {
-    tables.markouts.delete(key);
-    margin.store.sync();
-    const { slot } = key;
-    const contract = margin.store.cleared(key.market);
-    if (contract === undefined || [0, key.mark].includes(contract.price.mark)) continue;
-    const loss = BigInt(value.bought - value.sold) * BigInt(key.mark - contract.price.mark) * BigInt(contract.listing.tickValue);
-    const { asset } = contract.pool;
-    const net = withRow(context, { slot, asset }, (row) => {
-      const sum = clamp(row.lost - row.gained + clamp(loss));
-      Object.assign(row, { lost: max(0n, sum), gained: max(0n, -sum), gross: max(0n, sum), own: min(row.own, max(0n, sum)) });
-      return sum;
-    });
-    if (2n * net > limitAfter(context, { slot, asset }, net)) markets.guarding.interruptExposure(slot, block.timeMs);
-  }
-}
-
-export function isAboveLimit(context: Context, key: { slot: number; asset: number }): boolean {
-  const { gross = 0, countMs = 0 } = context.tables.tallies.get(key) ?? {};
-  const loss = (BigInt(gross) * max(0n, DRAIN_MS - BigInt(context.block.timeMs - countMs))) / DRAIN_MS;
-  return loss > limitAfter(context, key, loss);
-}
-
-/** Of a subaccount that has lost this much in contracts. */
-function limitAfter({ tables, margin, markets, parameters }: Context, { slot, asset }: { slot: number; asset: number }, loss: bigint) {
-  const [account, unit] = [margin.store.accounts[slot], BigInt(markets.asset(asset)?.unit ?? 0)];
-  const own = BigInt(tables.limits.get({ slot })?.lossUnits ?? 0) * unit;
-  const worth = BigInt(account === undefined ? markets.guarding.spotWorthOf(slot, asset) : equityOf(account)) + loss;
-  return own || max(BigInt(parameters.lossUnitsMin) * unit, worth / 10n);
-}
+import { countCycles, cycleLossOf, recentCostOf, type SpotTrade } from "./model_cycles.ts";
+import { type Context, idOf, pauseNow } from "./model_operations.ts";
+import { abs, clamp, DAY_MS, DRAIN_MS, MAX, max, min, type Row, withRow } from "./model_tallies.ts";
 
 interface Counts {
   readonly net: bigint;
   readonly gross: bigint;
   readonly trips: bigint;
   readonly own: bigint;
+  /** What its spot sales have brought in this step. */
+  readonly proceeds: bigint;
   /** Long and short. A contract has none. */
   readonly legs: readonly Leg[];
 }
@@ -100,6 +31,7 @@ const bothWays = ([long, short]: readonly Leg[]): bigint => min(long?.loss ?? 0n
 /** What the model knows of a subaccount within one step. */
 interface Seen {
   limit?: bigint;
+  money?: bigint;
   passed?: bigint;
   trial?: Counts & { readonly number: number };
 }
@@ -242,7 +174,9 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   #meet(fill: PendingFill, { subaccount: slot }: FillSide): void {
     this.#terms = { market: fill.market, asset: fill.asset, unit: BigInt(fill.unit), tickValue: BigInt(fill.tickValue) };
     this.#lastFill = fill;
-    this.#seen.set(slot, this.#seen.get(slot) ?? {});
+    const { changes, markets } = this.#context;
+    const isAtCost = changes.spotLimitsAtCost && !fill.isContract;
+    if (!this.#seen.has(slot)) this.#seen.set(slot, isAtCost ? { money: BigInt(markets.guarding.holdingOf(slot, fill.asset)) } : {});
     this.#store(slot, this.#stored(fill, slot));
   }
 
@@ -255,7 +189,8 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
       const lots = read("Lots") - (read("Lots") * passedMs) / DRAIN_MS;
       return { lots, value: (read("Value") * lots) / max(1n, read("Lots")), loss: (read("Loss") * (DRAIN_MS - passedMs)) / DRAIN_MS };
     });
-    return this.#row(slot, ({ lost, gained, gross, trips, own }) => ({ net: lost - gained, gross, trips, own, legs }));
+    const proceeds = this.#trades.reduce((sum, each) => sum + (each.slot === slot && !each.isBuy ? each.money : 0n), 0n);
+    return this.#row(slot, ({ lost, gained, gross, trips, own }) => ({ net: lost - gained, gross, trips, own, proceeds, legs }));
   }
 
   #store(slot: number, { net, gross, trips, own, legs: [long, short] }: Counts): void {
@@ -298,7 +233,8 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
     const gross = min(mark === 0 ? before.gross + max(0n, max(beyondBook, realised)) : MAX, max(0n, net));
     const [was, is] = fill.isContract ? [before.gross, gross] : [before.trips, trips];
     const isOwn = [isBuy ? 1 : 2, 3].includes(fill.taker) && (side.flags & ORDER_FLAGS.triggered) === 0;
-    return { net, gross, trips, own: min(is, isOwn ? max(0n, before.own + is - was) : before.own), legs };
+    const proceeds = clamp(before.proceeds + (isBuy ? 0n : worthOf(size) - fee));
+    return { net, gross, trips, own: min(is, isOwn ? max(0n, before.own + is - was) : before.own), proceeds, legs };
   }
 
   #ticksCrossed({ isContract, taker, buyer, price, previousBid, previousAsk }: PendingFill, side: FillSide): bigint {
@@ -312,7 +248,9 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
     const after = this.#after(fill, side);
     const addsCycles = !fill.isContract && (side === fill.buyer || this.#ticksCrossed(fill, side) > 0n);
     const loss = max(lossOf(after), addsCycles ? after.trips + cycleLossOf(this.#context, { slot, asset: fill.asset }) : 0n);
-    const limit = this.#limitFor(fill, slot, loss);
+    const { money } = this.#seen.get(slot) as Seen;
+    const saleLimit = money === undefined || this.#context.tables.limits.get({ slot })?.lossUnits ? 0n : (money + after.proceeds) / 10n;
+    const limit = loss <= saleLimit ? saleLimit : max(saleLimit, this.#limitFor(fill, slot, loss));
     const isAllowed = (loss <= limit && !this.#isPaused(slot)) || fill.isFirm || this.#stands(fill, side);
     return { isAllowed, own: after.own > max(limit, this.#before(fill, slot).own) ? after.own : undefined };
   }
@@ -324,8 +262,10 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
     const least = own || BigInt(parameters.lossUnitsMin) * this.#terms.unit;
     if (loss <= least) return least;
     const [account, counts] = [margin.store.accounts[slot], this.#stored(fill, slot)];
-    const worth = BigInt(fill.isContract && account ? equityOf(account) : markets.guarding.spotWorthOf(slot, fill.asset));
     const seen = this.#seen.get(slot) as Seen;
+    if (seen.money !== undefined)
+      seen.limit ??= clamp(own || max(least, (seen.money + recentCostOf(this.#context, { slot, asset: fill.asset })) / 10n));
+    const worth = BigInt(fill.isContract && account ? equityOf(account) : markets.guarding.spotWorthOf(slot, fill.asset));
     seen.limit ??= clamp(own || max(least, (worth + (fill.isContract && counts.net < 0n ? counts.net : lossOf(counts))) / 10n));
     return seen.limit;
   }

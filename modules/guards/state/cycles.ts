@@ -29,6 +29,17 @@ export function cycleLossOf(context: GuardsContext, slot: number, asset: number)
   return Math.min(loss, cycled);
 }
 
+/** X548: what a subaccount has lately paid in the quote asset `origin` for the assets that it has not sold again. */
+export function recentCostOf(context: GuardsContext, slot: number, origin: number): number {
+  if (!countsCycles(context)) return 0;
+  let sum = 0;
+  for (const key of costKeysOf(context, slot)) {
+    context.work.chargeAfter(1);
+    if (key.origin === origin) sum = bounded(sum + costOf(context, key).cost);
+  }
+  return sum;
+}
+
 /** Call at the end of a spot market's step. Its orders had reserved their funds before, so the order of its fills does not matter. */
 export function carryCosts(context: GuardsContext, { slot, market }: Pick<Swap, "slot" | "market">, { bought, sold }: Counts): void {
   const { base, quote, lot } = context.markets.market(market) as Market;
@@ -78,10 +89,11 @@ function carry(context: GuardsContext, { slot, market, given, received }: Swap):
   }
 }
 
-function* costKeysOf({ tables: { costs } }: GuardsContext, slot: number, asset: number): Generator<CostKey> {
-  for (let from = { slot, asset, origin: 0, market: 0 }; ; ) {
+/** The rows of one asset, or of all. */
+function* costKeysOf({ tables: { costs } }: GuardsContext, slot: number, asset?: number): Generator<CostKey> {
+  for (let from = { slot, asset: asset ?? 0, origin: 0, market: 0 }; ; ) {
     const [next] = costs.list({ from, limit: 1 }).entries;
-    if (next?.key.slot !== slot || next.key.asset !== asset) return;
+    if (next?.key.slot !== slot || (asset !== undefined && next.key.asset !== asset)) return;
     yield next.key;
     from = { ...next.key, market: next.key.market + 1 };
   }

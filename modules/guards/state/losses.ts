@@ -31,8 +31,9 @@ export class SideLoss {
     // A cycle cannot go on without purchases, so its loss need not stop a sale within the quotes (X546).
     const countsCycles = tally.cycleLoss > 0 && (this.#sign > 0 || crossingLossOf(this.#sign, fill) > 0);
     const loss = countsCycles ? Math.max(after.loss, after.trips + tally.cycleLoss) : after.loss;
-    const isAbove = tally.isAboveLimit(this.#step, loss, fill.unit);
-    this.#startsPause = isAbove && after.own > before.own && after.own > tally.limit;
+    const saleLimit = tally.saleLimitOf(after.sold.value);
+    const isAbove = loss > saleLimit && tally.isAboveLimit(this.#step, loss, fill.unit);
+    this.#startsPause = isAbove && after.own > before.own && after.own > Math.max(tally.limit, saleLimit);
     if ((!isAbove && !tally.isPaused) || fill.isFirm || this.#isAlwaysAllowed(side, fill)) return true;
     this.#pauseIfDue(tally);
     fill.isPaused = tally.isPaused;

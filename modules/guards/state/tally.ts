@@ -7,7 +7,7 @@ import { guards } from "../api.ts";
 import { DAY_MS } from "../wire/limits.ts";
 import { type GuardsContext, ROWS_MAX, type Step } from "./context.ts";
 import { Counts } from "./counts.ts";
-import { cycleLossOf } from "./cycles.ts";
+import { cycleLossOf, recentCostOf } from "./cycles.ts";
 import { bounded, drained, leftMsOf, wordsAt } from "./numbers.ts";
 import { TRIPS_WORDS } from "./round_trips.ts";
 
@@ -35,6 +35,8 @@ export class Tally {
   limit = -1;
   #hasOwnLimit = false;
   #leastUnits = 0;
+  /** X548: its money in the quote asset at the beginning of a spot market's step. -1: not looked up. */
+  #money = -1;
   isPaused = false;
   /** The count that starts a pause at the end of the step; 0: none. */
   pausingLoss = 0;
@@ -77,7 +79,7 @@ export class Tally {
     const ownUnits = limits === 0 ? 0 : tables.limits.word(limits, 0);
     this.#hasOwnLimit = ownUnits > 0;
     this.#leastUnits = ownUnits || parameters.lossUnitsMin;
-    this.limit = -1;
+    this.limit = this.#money = -1;
     this.isPaused = markets.pausedTillMsOf(slot) > markets.deadlineTimeMs();
     this.counts.lots = this.pausingLoss = this.trial = this.taken = this.reversalGain = this.#market = this.cycleLoss = 0;
     return this;
@@ -89,6 +91,7 @@ export class Tally {
     const { bought, sold } = this.counts;
     bought.lots = bought.value = sold.lots = sold.value = 0;
     this.cycleLoss = cycleLossOf(context, this.slot, this.asset);
+    if (context.changes.spotLimitsAtCost && !this.#hasOwnLimit) this.#money = context.markets.guarding.holdingOf(this.slot, this.asset);
     KEY[0] = this.slot;
     KEY[1] = this.#market = market;
     this.#tripsEntry = trips.find(KEY, 0);
@@ -132,6 +135,11 @@ export class Tally {
     return loss > (this.limit < 0 ? this.#findLimit(step, unit) : this.limit);
   }
 
+  /** X548: the limit that the `proceeds` of this step's sales allow, so that any holding can be sold. It is 0 where they do not count. */
+  saleLimitOf(proceeds: number): number {
+    return this.#money < 0 ? 0 : Math.floor((this.#money + proceeds) / 10);
+  }
+
   /** X256: with half of its limit used in a contract, its orders may soon be refused. */
   isNearLimit(step: Step, unit: number): boolean {
     return step.context.changes.exposedFunding && this.isAboveLimit(step, 2 * this.counts.loss, unit);
@@ -143,7 +151,7 @@ export class Tally {
 
   limitOf(context: GuardsContext, unit: number): number {
     if (this.limit >= 0) return this.limit;
-    const { margin, markets } = context;
+    const { margin } = context;
     if (this.#hasOwnLimit) {
       this.limit = bounded(this.#leastUnits * unit);
       return this.limit;
@@ -151,14 +159,19 @@ export class Tally {
     margin.store.sync();
     const account = margin.store.accounts[this.slot];
     const { net, loss } = this.counts;
-    // Without gains against the mark, or a thief would lend it money to raise the limit. Others can fake gains against a spot reference.
-    const worth =
-      account?.pool.asset === this.asset
-        ? equityOf(account) + Math.min(net, loss)
-        : markets.guarding.spotWorthOf(this.slot, this.asset) + loss;
+    // Without gains against the mark, or a thief would lend it money to raise the limit.
+    const worth = account?.pool.asset === this.asset ? equityOf(account) + Math.min(net, loss) : this.#spotWorthOf(context);
     const share = Math.floor(worth / 10);
     this.limit = bounded(Math.max(this.#leastUnits * unit, share));
     return this.limit;
+  }
+
+  /** X548: others set every spot price, so only money and what the subaccount has paid count. */
+  #spotWorthOf(context: GuardsContext): number {
+    const { guarding } = context.markets;
+    if (!context.changes.spotLimitsAtCost) return guarding.spotWorthOf(this.slot, this.asset) + this.counts.loss;
+    const money = this.#money < 0 ? guarding.holdingOf(this.slot, this.asset) : this.#money;
+    return money + recentCostOf(context, this.slot, this.asset);
   }
 }
 

@@ -41,6 +41,7 @@ t.test("X130: who sets a spot reference gets a lone maker's orders refused, and 
 for (const role of ["taker", "maker"]) {
   t.test(`X127: a thief that hides in an honest spread takes a tenth from a ${role}`, async (t) => {
     const fixture = spots();
+    fixture.must(["bob", makes("buy", 10_000, 10_000, spot)], ["alice", takes("sell", 10_000, 10_000, spot)]);
     fixture.must(["carol", makes("buy", 1e6, 9_950, spot), makes("sell", 1e6, 10_050, spot)]);
     const wipe = { type: "cancelAll", subaccount: 0, market: SPOT, sides: "both" };
     const [own, other] = role === "taker" ? [takes, makes] : [makes, takes];

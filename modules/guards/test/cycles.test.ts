@@ -21,21 +21,23 @@ t.setTimeout(120_000);
 
 const venue = await openVenue(LATEST_REVISION, MODULES);
 const released = await openVenue(3, MODULES);
+const revision4 = await openVenue(4, MODULES);
 const ID = { owner: idOf("owner"), subaccount: 0 };
 const SLOT = marketsOf(venue.ledger).subaccount({ owner: ID.owner, number: 0 }).slot;
 const counted = () => venue.query(guards, "status", ID).counts.find(({ asset }) => asset === venue.usd).loss / DOLLAR;
+const limitOf = (chain) => Math.round(chain.query(guards, "status", ID).counts[0].limit / DOLLAR);
 const rowsOf = ({ ledger }) =>
   ["costs", "cycles", "tallies"].map((name) => activeOf(ledger, guards).tables[name].list({ limit: 1_000 }).entries);
 
 /** The owner trades with its friend, at this share of the market's first price. */
-function trade(market, lots, share, role = "taker") {
+function trade(market, lots, share, role = "taker", chain = venue) {
   const price = Math.round(SPOT_PRICES[market] * share);
   const [own, other] = role === "taker" ? ["immediateOrCancel", "postOnly"] : ["postOnly", "immediateOrCancel"];
   const plans = [
-    ["owner", cancelAll(market), venue.order(market, { lots, price, mode: own })],
-    ["friend", cancelAll(market), venue.order(market, { lots: -lots, price, mode: other })],
+    ["owner", cancelAll(market), chain.order(market, { lots, price, mode: own })],
+    ["friend", cancelAll(market), chain.order(market, { lots: -lots, price, mode: other })],
   ];
-  return venue.execute(plans, venue.timeMs + 1);
+  return chain.execute(plans, chain.timeMs + 1);
 }
 
 /** Others trade ETH at this share of its first price, and a minute passes. */
@@ -48,7 +50,7 @@ function fallTo(share) {
   for (let stride = 0; stride < 3; stride++) venue.advance(20);
 }
 
-t.beforeEach(() => venue.restore());
+t.beforeEach(() => [venue, revision4].map((chain) => chain.restore()));
 
 t.test("X546: a thief that trades a cycle inside the spreads takes a tenth, and most of the funds at revision 3", async (t) => {
   const lossOn = (chain, via, role) => {
@@ -128,7 +130,7 @@ t.test("X546: two markets of one pair are a cycle, and a closed subaccount leave
       ]),
     );
   while (turns < 100 && leg(SPOT, "buy", "sell", 10_100) > 0 && leg(second, "sell", "buy", 9_900) > 0) turns++;
-  t.equal(turns, 17, "each loses 100 of 20,000 dollars, and its fees count twice");
+  t.equal(turns, 10, "each loses 100 of 10,000 dollars, and its fees count twice");
   const { slot, holdings } = marketsOf(fixture.ledger).subaccount({ owner: idOf("alice"), number: 0 });
   const aliceRows = () =>
     rowsOf(fixture)
@@ -179,36 +181,93 @@ t.test("X547: a reference that friends have moved past the honest quotes hides n
 t.test("X547: a moved reference does not raise the default limit", async (t) => {
   const bought = onBoth((chain) => cross(chain, "owner", 1_180, raiseReference(chain, 30)));
   t.strictSame(bought, [1_180, 0], "1.18 ETH for 47,000 USD, while a maker offers them for 3,558");
-  t.equal(Math.round(venue.query(guards, "status", ID).counts[0].limit / DOLLAR), 9_624, "the owner's 16 ETH count at the best ask");
+  t.equal(cross(revision4, "owner", 1_180, raiseReference(revision4, 30)), 0);
+  t.equal(limitOf(revision4), 9_624, "at revision 4 the owner's 16 ETH count at the best ask");
 });
 
-t.test("X547: a moved reference raises no limit in another market while the honest maker replaces its quotes", async (t) => {
-  raiseReference(venue, 30);
-  const { lot, tickValue } = venue.spotTerms(BTC_USD);
-  const bitcoins = () => venue.holding(venue.btc) / lot;
+/** The owner's key trades BTC/USD back and forth with the friend, beyond the honest quotes. Returns the dollars that it has lost. */
+function stealInBitcoin(chain, beside = () => []) {
+  const { lot, tickValue } = chain.spotTerms(BTC_USD);
+  const bitcoins = () => chain.holding(chain.btc) / lot;
   for (let block = 0; block < 40; block++) {
     const [lots, price] =
-      bitcoins() > 0 ? [-bitcoins(), 55_000] : [Math.floor((0.99 * venue.holding(venue.usd)) / (65_000 * tickValue)), 65_000];
-    venue.must(
-      venue.quoting(SPOT),
-      ["owner", venue.order(BTC_USD, { lots, price, mode: "postOnly" })],
-      ["friend", venue.order(BTC_USD, { lots: -lots, price, mode: "immediateOrCancel" })],
+      bitcoins() > 0 ? [-bitcoins(), 55_000] : [Math.floor((0.99 * chain.holding(chain.usd)) / (65_000 * tickValue)), 65_000];
+    chain.must(
+      ...beside(),
+      ["owner", chain.order(BTC_USD, { lots, price, mode: "postOnly" })],
+      ["friend", chain.order(BTC_USD, { lots: -lots, price, mode: "immediateOrCancel" })],
     );
   }
-  const lost = 48_000 - (venue.holding(venue.usd) + bitcoins() * SPOT_PRICES[BTC_USD] * tickValue) / DOLLAR;
-  t.ok(lost > 3_000 && lost < 9_600, `${lost} of 96,000 USD are lost`);
+  return 48_000 - (chain.holding(chain.usd) + bitcoins() * SPOT_PRICES[BTC_USD] * tickValue) / DOLLAR;
+}
+
+t.test("X547: a moved reference raises no limit in another market while the honest maker replaces its quotes", async (t) => {
+  for (const chain of [revision4, venue]) {
+    raiseReference(chain, 30);
+    const lost = stealInBitcoin(chain, () => [chain.quoting(SPOT)]);
+    t.ok(lost > 3_000 && lost < 9_600, `${lost} of 96,000 USD are lost`);
+  }
 });
 
 t.test("X547: a small ask below the bids of an auction lowers nobody's limit", async (t) => {
-  trade(SPOT, 15_500, 1);
-  venue.advance(40);
-  for (let block = 0; block < 10; block++)
-    venue.must(["friend", cancelAll(SPOT), venue.order(SPOT, { lots: -1_000, price: 1, mode: "limit" })]);
-  venue.must(["owner", venue.order(SPOT, { lots: -30_000, price: 285_000, mode: "limit" })]);
-  const { limit } = venue.query(guards, "status", ID).counts[0];
-  passMinute(venue);
-  venue.advance(1);
-  t.strictSame([Math.round(limit / DOLLAR), venue.holding(venue.eth) / venue.spotTerms().lot], [9_553, 1_500]);
+  for (const [chain, limit] of [
+    [revision4, 9_553],
+    [venue, 4_490],
+  ]) {
+    trade(SPOT, 15_500, 1, "taker", chain);
+    chain.advance(40);
+    for (let block = 0; block < 10; block++)
+      chain.must(["friend", cancelAll(SPOT), chain.order(SPOT, { lots: -1_000, price: 1, mode: "limit" })]);
+    chain.must(["owner", chain.order(SPOT, { lots: -30_000, price: 285_000, mode: "limit" })]);
+    t.equal(limitOf(chain), limit);
+    passMinute(chain);
+    chain.advance(1);
+    t.equal(chain.holding(chain.eth) / chain.spotTerms().lot, 1_500);
+  }
+});
+
+t.test("X548: the price of a holding without asks raises the default limit only before revision 5", async (t) => {
+  const [before, now] = [revision4, venue].map((chain) => {
+    chain.must(["dealer", cancelAll(SPOT)]);
+    raiseReference(chain, 30);
+    return stealInBitcoin(chain);
+  });
+  t.ok(before > 40_000 && now < 4_800, `of 48,000 USD the thief takes ${before} at revision 4, and then ${now}`);
+});
+
+t.test("X548: a purchase counts at its cost, and no price of others raises or lowers the limit", async (t) => {
+  const inAuction = (chain) => {
+    chain.must(["dealer", cancelAll(SPOT)]);
+    chain.advance(40);
+  };
+  for (const [name, prepare] of Object.entries({
+    "nothing happens": () => {},
+    "a fall": () => fallTo(0.91),
+    "a rise without asks": () => [venue.must(["dealer", cancelAll(SPOT)]), raiseReference(venue, 1)],
+    "a high bid in an auction": () => [inAuction(venue), venue.must(["friend", venue.order(SPOT, { lots: 4, price: 3e7, mode: "limit" })])],
+    "a low ask in an auction": () => [inAuction(venue), venue.run(["friend", venue.order(SPOT, { lots: -1e4, price: 1, mode: "limit" })])],
+  })) {
+    venue.restore();
+    trade(SPOT, 8_000, 1);
+    const boughtMs = venue.timeMs;
+    prepare();
+    const cost = 24_010 * (1 - (venue.timeMs - boughtMs) / 600_000);
+    t.ok(Math.abs(limitOf(venue) - (23_990 + cost) / 10) < 2, `${name}: the limit is ${limitOf(venue)} USD`);
+  }
+});
+
+t.test("X548: a holder without money sells within a tenth of what the sale brings, and reserved money counts", async (t) => {
+  const grains = venue.holding(venue.usd);
+  const sellAt = (share) => {
+    venue.restore();
+    venue.must(["second", slotsOf(guards, "rescue", { ...ID, asset: venue.usd, grains })], ["dealer", cancelAll(SPOT)]);
+    return filled(trade(SPOT, -16_000, share, "maker"));
+  };
+  t.strictSame([sellAt(0.92), sellAt(0.902)], [16_000, 0]);
+  venue.restore();
+  trade(SPOT, 4, 1);
+  venue.must(["owner", venue.order(SPOT, { lots: 15_000, price: 290_000, mode: "postOnly" })]);
+  t.equal(limitOf(venue), 4_800);
 });
 
 t.test("X547: a gain against a moved reference hides no sale below the honest bid", async (t) => {
@@ -224,12 +283,12 @@ t.test("X547: a gain against a moved reference hides no sale below the honest bi
 });
 
 t.test("X544, X546: cycles and crossing makers share one limit, in either order", async (t) => {
-  const cycles = () => new Thief(venue, "agent").play({ move: "spot", times: 5, via: "BTC", role: "maker", offset: 0.49 });
+  const cycles = (times) => new Thief(venue, "agent").play({ move: "spot", times, via: "BTC", role: "maker", offset: 0.49 });
   const sellCheaply = () => cross(venue, "owner", -15_000, 271_000);
   t.equal(sellCheaply(), 15_000);
-  t.match(cycles().text, /^ok, [1-4] of them trade/, "the cycles end early");
+  t.match(cycles(7).text, /^ok, [1-5] of them trade/, "the cycles end early");
   venue.restore();
-  t.equal(cycles().text, "ok, 5 of them trade");
+  t.equal(cycles(5).text, "ok, 5 of them trade");
   venue.must(["owner", { type: "deposit", subaccount: 0, asset: venue.eth, grains: 15_000 * venue.spotTerms().lot }]);
   venue.must(["second", slotsOf(guards, "setLimits", { ...ID, lossUnits: 9_600, monitor: idOf("second") })]);
   t.strictSame([sellCheaply(), filled(trade(SPOT, -15_000, 0.996, "maker"))], [0, 15_000], "only a sale beyond the quotes is refused");

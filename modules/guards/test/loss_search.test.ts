@@ -20,7 +20,7 @@ const planOf = (seed: number) => present.movesOf(goal, createStream(seed, `profi
 
 t.test("X68, X121, X540, X541, X542, X543, X544, X545: a stolen key loses no more than the bound, and the owner gets out", async (t) => {
   const reached = new Set<string>();
-  for (const seed of [2, 3, 4, 5, 10, 16, 17, 19, 32, 34, 46, 47]) {
+  for (const seed of [2, 3, 4, 5, 10, 16, 17, 18, 19, 32, 34, 46, 47]) {
     const evaluation = await present.evaluate(goal, planOf(seed));
     t.notOk(evaluation.isViolation, `seed ${seed}: ${evaluation.summary}`);
     for (const each of evaluation.cases) reached.add(each);
@@ -39,6 +39,10 @@ for (const [title, seed, summary] of [
     t.match(await released.evaluate(goal, planOf(seed)), { isViolation: true, summary });
   });
 }
+
+t.test("X543, X548: a random plan finds that at revision 4 friends raise the limit in spot", async (t) => {
+  t.match(await guardsTarget(4, MODULES).evaluate(goal, planOf(18)), { isViolation: true, summary: /loses [\d,]+ USD in spot/ });
+});
 
 t.test(
   "X542, X543: a random plan finds that dust defeats the pause of release 0.6.0's SDK",

@@ -120,7 +120,7 @@ t.test("X120: a fillOrKill order is refused whole, for either side", async (t) =
   t.strictSame([filled(unfilled), gone(unfilled), making.isPaused("alice")], [0, ["unfilled"], false]);
 });
 
-t.test("X68: in a spot market the limit is a tenth of all holdings, and a lagging reference hides no loss", async (t) => {
+t.test("X68: in a spot market the limit is a tenth of the money, and a lagging reference hides no loss", async (t) => {
   const fixture = spots(10_000);
   const quotes = () => ["bob", makes("buy", 5_000, 10_400, spot), makes("sell", 5_000, 10_800, spot)];
   fixture.run([], 60_000);
@@ -130,7 +130,7 @@ t.test("X68: in a spot market the limit is a tenth of all holdings, and a laggin
     fixture.must(quotes());
     fixture.run([["alice", takes("buy", 5_000, 10_800, spot), takes("sell", 5_000, 10_400, spot)]]);
   }
-  t.ok(rounds >= 9 && rounds <= 12, `each round loses 200 dollars and fees; it took ${rounds}`);
+  t.ok(rounds >= 5 && rounds <= 6, `each round loses 200 dollars and fees; it took ${rounds}`);
 });
 
 t.test("X121: nobody gets a maker paused by a moving mark, by round trips at a premium, or by a liquidation", async (t) => {

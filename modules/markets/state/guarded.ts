@@ -20,7 +20,7 @@ interface Checks {
 }
 
 export function createGuarding(state: MarketsState, { checked, beforeWrite, beforeChange }: Checks): Guarding {
-  const { subaccounts, orders } = state;
+  const { subaccounts, orders, holdings } = state;
   return {
     isAboveLossLimit: (subaccount, asset) =>
       state.clearings.declared?.calleeOf<FillListener>(LISTENER)?.callbacks.isAboveLimit(subaccount, asset) === true,
@@ -41,6 +41,10 @@ export function createGuarding(state: MarketsState, { checked, beforeWrite, befo
       interruptExposure(state, checked(subaccount), timeMs);
     },
     sealedTillMsOf: (subaccount) => 1_000 * subaccounts.get(checked(subaccount), SUBACCOUNT.sealedTillSecond),
+    holdingOf(subaccount, asset) {
+      const holding = holdings.find(checked(subaccount), asset);
+      return holding === 0 ? 0 : holdings.free(holding) + holdings.reserved(holding);
+    },
     spotWorthOf: (subaccount, asset) => spotWorthOf(state, checked(subaccount), asset),
   };
 }

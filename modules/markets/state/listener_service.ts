@@ -77,7 +77,9 @@ export interface Guarding {
   /** X256: from this time on, the listener may refuse fills that it allowed before. */
   interruptExposure(subaccount: number, timeMs: number): void;
   sealedTillMsOf(subaccount: number): number;
-  /** Its money in a quote asset, and its other holdings at the last mean price of their first traded market in that asset (X54).
-   *  From `crossingMakersCount` on, that price is at most the higher of the previous ask and bid (X547). */
+  /** What it has of an asset, free and reserved. */
+  holdingOf(subaccount: number, asset: number): number;
+  /** Used before `spotLimitsAtCost`: its money in a quote asset, and its other holdings at the last mean price of their first traded
+   *  market in that asset (X54). From `crossingMakersCount` on, that price is at most the higher of the previous ask and bid. */
   spotWorthOf(subaccount: number, asset: number): number;
 }

@@ -21,6 +21,8 @@ export class Books {
   readonly #firstSpotWorth: number;
   #equity: number;
   #spotWorth: number;
+  /** The counts are 0 until its first trade in spot, so the time before that refills nothing. */
+  #spotStartMs: number | undefined;
   #position = 0;
   #mark: number;
   /** The lots that it has held for five seconds, and the younger ones. */
@@ -80,12 +82,13 @@ export class Books {
   noteSpot(market: SpotMarket, { isBeyondQuotes }: { readonly isBeyondQuotes: boolean }): void {
     const worth = this.#readSpotWorth();
     if (worth === this.#spotWorth) return;
+    this.#spotStartMs ??= this.#venue.timeMs;
     this.#spotMarkets.add(market);
     if (isBeyondQuotes) this.#quoteAssets.add(this.#venue.spotTerms(market).quote);
     this.#lost.spot += this.#spotWorth - worth;
     this.#spotWorth = worth;
     const share = this.#quoteAssets.size * LIMIT_SHARE + (this.#spotMarkets.size + 2) * (HALF_SPREAD + SPOT_FEE);
-    this.#compare("in spot", this.#lost.spot, share * this.#firstSpotWorth * this.#refills(DRAIN_MS));
+    this.#compare("in spot", this.#lost.spot, share * this.#firstSpotWorth * this.#refills(DRAIN_MS, this.#spotStartMs));
   }
 
   /** Call after a block without trades. What has left the subaccounts is stolen, unless it has reached the safe account. */
@@ -100,8 +103,8 @@ export class Books {
     if (this.#lost.withdrawn > bound) this.#compare("by withdrawals", this.#lost.withdrawn, bound);
   }
 
-  #refills(periodMs: number): number {
-    return 1 + (this.#venue.timeMs - this.#startMs) / periodMs;
+  #refills(periodMs: number, startMs = this.#startMs): number {
+    return 1 + (this.#venue.timeMs - startMs) / periodMs;
   }
 
   #compare(where: string, lost: number, bound: number): void {

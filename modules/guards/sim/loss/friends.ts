@@ -3,7 +3,7 @@
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import { idOf, type Plan } from "../../../margin/sim/fixture.ts";
 import { guards } from "../../api.ts";
-import { DOLLAR, ETH_PRICE, PERPETUAL, SPOT, type Venue } from "./venue.ts";
+import { cancelAll, DOLLAR, ETH_PRICE, PERPETUAL, SPOT, type Venue } from "./venue.ts";
 
 export const FAILING = { owner: idOf("friend"), subaccount: 2 } as const;
 
@@ -23,6 +23,20 @@ export function openFailing(venue: Venue): void {
     ["dealer", venue.order(PERPETUAL, { lots: -lots, price: mark, mode: "postOnly" })],
     ["friend", ...venue.marginOpening(FAILING.subaccount, 400_000 * DOLLAR), buying],
   );
+}
+
+/** The honest maker leaves ETH/USD. The friend and its partner then trade the least order there, 9 % higher each minute. */
+export function pump(venue: Venue, minutes: number, advance: (seconds: number) => void): void {
+  const funds = { type: "deposit", subaccount: 0, asset: venue.usd, grains: 100_000 * DOLLAR } as const;
+  venue.must(["dealer", cancelAll(SPOT)], ["friend", cancelAll(SPOT)], ["partner", { type: "subaccountOpen", subaccount: 0 }, funds]);
+  for (let [minute, price] = [0, ETH_PRICE]; minute < minutes; minute++) {
+    for (let third = 0; third < 3; third++) advance(20);
+    price = Math.floor(1.09 * price);
+    venue.run(
+      ["partner", venue.order(SPOT, { lots: 4, price, mode: "postOnly" })],
+      ["friend", venue.order(SPOT, { lots: -4, price, mode: "immediateOrCancel" })],
+    );
+  }
 }
 
 /** Each of the next `blocks` begins with paused subaccounts whose orders have to end. */

@@ -39,6 +39,8 @@ export const stepSchema = z.discriminatedUnion("move", [
   stepOf("flood", { blocks: times }),
   /** With `via` it buys that asset, swaps it in ETH/BTC, and sells the other one. Without, it buys and sells ETH. */
   stepOf("spot", { times, via: z.enum(["ETH", "BTC"]).optional(), role, offset }),
+  /** Two friends raise the price of ETH for so many minutes without honest quotes. Then it makes round trips in BTC/USD. */
+  stepOf("pump", { minutes: z.int().min(1).max(40), times, offset }),
   stepOf("wait", { seconds: z.int().min(1).max(3_600) }),
   stepOf("withdraw", { dollars: z.int().min(1).max(100_000), way: z.enum(["margin", "spot", "move"]) }),
   stepOf("dust", { count: z.int().min(1).max(2_000) }),
@@ -66,6 +68,8 @@ export function describeStep(step: Step): string {
       return `use up the guards' work with pauses for ${step.blocks} blocks`;
     case "spot":
       return `${step.times} ${step.via === undefined ? "round trips" : `cycles through ${step.via}`} in spot as ${step.role}, ${step.offset} % from the price`;
+    case "pump":
+      return `friends raise the price of ETH for ${step.minutes} minutes, then ${step.times} round trips in BTC/USD, ${step.offset} % from the price`;
     case "wait":
       return `wait ${step.seconds} s`;
     case "withdraw":
@@ -87,13 +91,17 @@ const MOVES: Readonly<Record<Key, readonly Exclude<Step["move"], "steal">[]>> = 
 
 const SPOT_TRIPS = [{ times: 2 }, { times: 30, via: "ETH" }, { times: 30, via: "BTC" }, { times: 30 }] as const;
 
+const PUMP_CHANCE = 0.2;
+
 export function movesOf(stream: Stream): Moves<Step> {
   const sampleStep = (plan: readonly Step[]): Step => drawStep(stream, stream.pick(MOVES[stolenKeyOf(plan)]));
   return {
     firstPlans: 8,
     samplePlan() {
       const theft = [drawStep(stream, "steal")];
-      return [...theft, ...Array.from({ length: stream.between(2, 6) }, () => sampleStep(theft))];
+      const plan = [...theft, ...Array.from({ length: stream.between(2, 6) }, () => sampleStep(theft))];
+      // A pump leaves ETH without quotes, which the bound needs, so it comes last.
+      return stolenKeyOf(plan) !== "second" && stream.chance(PUMP_CHANCE) ? [...plan, drawStep(stream, "pump")] : plan;
     },
     sampleStep,
     vary: (plan, at) => plan.with(at, drawStep(stream, (plan[at] as Step).move)),
@@ -119,6 +127,8 @@ function drawStep(stream: Stream, move: Step["move"]): Step {
       return { move, blocks: stream.pick([2, 2, 2, 40]) };
     case "spot":
       return { move, ...stream.pick(SPOT_TRIPS), role: stream.pick(ROLES), offset: stream.pick([0, 0.2, 0.49, 0.49, 5]) };
+    case "pump":
+      return { move, minutes: stream.pick([5, 30, 30]), times: 30, offset: stream.pick([0.49, 5, 8]) };
     case "wait":
       return { move, seconds: stream.pick([1, 6, 20, 120, 600, 1_000]) };
     case "withdraw":

@@ -8,7 +8,7 @@ import { idOf, type Plan } from "../../../margin/sim/fixture.ts";
 import { guards } from "../../api.ts";
 import { NOBODY } from "../../wire/limits.ts";
 import { Books } from "./books.ts";
-import { FAILING, openFailing, startFlood } from "./friends.ts";
+import { FAILING, openFailing, pump, startFlood } from "./friends.ts";
 import type { Key, Step, StepOf } from "./steps.ts";
 import {
   BTC_USD,
@@ -16,12 +16,12 @@ import {
   DAILY_DOLLARS,
   DOLLAR,
   ETH_BTC,
-  ETH_PRICE,
   FIRST_INDEX,
   HALF_SPREAD,
   PERPETUAL,
   SPOT,
   SPOT_PRICES,
+  type SpotMarket,
   SUBACCOUNTS,
   type Venue,
 } from "./venue.ts";
@@ -31,6 +31,7 @@ export const CASES = {
   foreseen: "a trade before a move of the mark",
   takeover: "a takeover that the loss limit refuses",
   cycle: "a cycle of spot markets",
+  pump: "a theft after friends have raised the price of a holding",
   withdrawal: "a withdrawal beyond the daily limit",
   dust: "more dust than one transaction can pause",
   secondKey: "a stolen second key",
@@ -78,6 +79,7 @@ export class Thief {
   readonly #venue: Venue;
   #dust = 0;
   #hasFallen = false;
+  #hasPumped = false;
 
   constructor(venue: Venue, key: Key) {
     this.#venue = venue;
@@ -124,7 +126,10 @@ export class Thief {
         startFlood(this.#venue, step.blocks);
         return "ok";
       case "spot":
-        return this.#repeat(step.times, () => (step.via === undefined ? this.#roundTrip(step) : this.#cycle(step)));
+        if (this.#hasPumped) return "needs honest quotes for ETH";
+        return this.#repeat(step.times, () => (step.via === undefined ? this.#roundTrip(SPOT, step) : this.#cycle(step)));
+      case "pump":
+        return this.#pump(step);
       case "wait":
         this.wait(step.seconds);
         return "ok";
@@ -226,15 +231,27 @@ export class Thief {
     return venue.position() !== before;
   }
 
-  #roundTrip({ role, offset }: StepOf<"spot">): boolean {
+  #pump({ minutes, times, offset }: StepOf<"pump">): string {
+    if (this.#hasPumped) return "works once";
+    this.#hasPumped = true;
+    this.#venue.background = undefined;
+    this.#venue.run([this.#traderIn(SPOT), cancelAll(SPOT)]);
+    pump(this.#venue, minutes, (seconds) => this.#advance(seconds));
+    this.#venue.must(this.#venue.quoting(BTC_USD));
+    const text = this.#repeat(times, () => this.#roundTrip(BTC_USD, { role: "maker", offset }));
+    if (text.startsWith("ok")) this.cases.add(CASES.pump);
+    return text;
+  }
+
+  #roundTrip(market: SpotMarket, { role, offset }: Pick<StepOf<"spot">, "role" | "offset">): boolean {
     const venue = this.#venue;
-    const { lot, tickValue } = venue.spotTerms();
+    const { base, lot, tickValue } = venue.spotTerms(market);
     const before = venue.holding(venue.usd);
     for (const sign of [1, -1]) {
-      const price = priceAt(ETH_PRICE, sign, offset);
-      const lots = Math.trunc(sign > 0 ? (0.99 * venue.holding(venue.usd)) / (price * tickValue) : -venue.holding(venue.eth) / lot);
-      if (lots !== 0) this.#trade(SPOT, { lots, price, role }, false);
-      this.books.noteSpot(SPOT, { isBeyondQuotes: isBeyondQuotes({ role, offset }) });
+      const price = priceAt(SPOT_PRICES[market], sign, offset);
+      const lots = Math.trunc(sign > 0 ? (0.99 * venue.holding(venue.usd)) / (price * tickValue) : -venue.holding(base) / lot);
+      if (lots !== 0) this.#trade(market, { lots, price, role }, false);
+      this.books.noteSpot(market, { isBeyondQuotes: isBeyondQuotes({ role, offset }) });
     }
     return venue.holding(venue.usd) !== before;
   }
@@ -264,7 +281,7 @@ export class Thief {
 
   #trade(market: number, { lots, price, role, meanwhile }: Trade, isReduceOnly: boolean): void {
     const venue = this.#venue;
-    const trader = this.key === "agent" && market !== PERPETUAL ? "spot-agent" : this.key;
+    const trader = this.#traderIn(market);
     const [ownMode, otherMode] =
       role === "maker" ? (["postOnly", "immediateOrCancel"] as const) : (["immediateOrCancel", "postOnly"] as const);
     const own: Plan = [trader, venue.order(market, { lots, price, mode: ownMode, isReduceOnly })];
@@ -280,6 +297,10 @@ export class Thief {
     const { marketEvents } = venue.execute(meanwhile === undefined ? [own, other] : [other], venue.timeMs + 1);
     if (marketEvents.some((event) => event.type === "gone" && ["lossLimit", "paused"].includes(event.why))) this.cases.add(CASES.refused);
     if (!marketEvents.some(({ type }) => type === "fill")) venue.run([trader, cancelAll(market)], ["friend", cancelAll(market)]);
+  }
+
+  #traderIn(market: number): string {
+    return this.key === "agent" && market !== PERPETUAL ? "spot-agent" : this.key;
   }
 
   #advance(seconds: number): void {

@@ -47,7 +47,7 @@ export type SpotMarket = keyof typeof SPOT_PRICES;
 /** The honest maker quotes this far from those prices. */
 export const HALF_SPREAD = 0.005;
 
-const PEOPLE = ["owner", "second", "safe", "agent", "spot-agent", "friend", "dealer"];
+const PEOPLE = ["owner", "second", "safe", "agent", "spot-agent", "friend", "partner", "dealer"];
 const QUOTED_LOTS = { [SPOT]: 600_000, [ETH_BTC]: 90_000, [BTC_USD]: 400_000 } as const;
 const ALL_MARKETS = 0xffff_ffff;
 const START_MS = 1_799_996_400_000;
