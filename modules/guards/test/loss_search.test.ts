@@ -50,7 +50,10 @@ t.test(
   async (t) => {
     const directory = checkOut(t, "affef8ae", ["package.json", "client", "crypto", "modules", "types"]);
     const { guards } = await import(pathToFileURL(join(directory, "modules/guards/client/index.ts")).href);
-    const evaluation = await guardsTarget(3, MODULES, guards).evaluate(goal, planOf(196));
+    const evaluation = await guardsTarget(3, MODULES, guards).evaluate(
+      goal,
+      planOf(196).filter(({ move }) => move !== "pump"),
+    );
     t.match(evaluation, { isViolation: true, summary: /pause fails with tooManyOperations/ });
   },
 );
