@@ -4,12 +4,14 @@ import { useEffect, useRef } from "preact/hooks";
 import { EXPLORER_PAGES, Explorer } from "./explorer/explorer.tsx";
 import { Faucet } from "./faucet.tsx";
 import type { Feed } from "./feed/feed.ts";
+import { troubleOf } from "./feed/verdict.ts";
 import { LazyPage } from "./lazy_panel.tsx";
 import { Icon } from "./look/icon.tsx";
 import { Navigation } from "./navigation.tsx";
 import { Overview } from "./overview/overview.tsx";
 import type { Panel } from "./panel.ts";
 import { route } from "./route.ts";
+import { useHold } from "./sending.ts";
 import { useStore } from "./store.ts";
 
 const OVERVIEW: Panel = { name: "Overview", group: undefined, pages: [""], show: (feed) => <Overview feed={feed} /> };
@@ -36,6 +38,7 @@ const FAUCET: Panel = {
 export function App({ feed, panels }: { readonly feed: Feed; readonly panels: readonly Panel[] }) {
   const at = useStore(route);
   useTitle(feed);
+  useHold(troubleOf(useStore(feed.state).verdict));
   const ofTestnet = [...(feed.site.hasFaucet ? [FAUCET] : []), ...(feed.site.testnet === undefined ? [] : [CHAOS])];
   const parts = [OVERVIEW, EXPLORER, ...useActivePanels(feed, panels), ...ofTestnet];
   const open = parts.find(({ pages }) => pages.includes(at.page)) ?? OVERVIEW;

@@ -38,7 +38,7 @@ const FUNDS: Words = {
   marginTooLow: "Your positions and orders need that money as margin. Move less, or reduce them first.",
   "fundsTooLow insufficientFunds": "Your main account has less than that, after fees. Enter less, or deposit more.",
   "unknownSender insufficientForFee senderClosed":
-    "There is no money for the transaction fee. Keep a little in your main account, and log in again.",
+    "There is no money for the transaction fee. Keep a little in your main account, and try again.",
   "accountNotOpen payerNotFound payeeNotFound": "Your main account has none of this asset. Deposit some first.",
   "subaccountNotFound noMarginAccount": "You have no funds for this market yet. Move some there with Transfer.",
   subaccountInUse: "This subaccount has spot orders, so it cannot hold margin. Cancel them first.",
@@ -58,13 +58,13 @@ const FUNDS: Words = {
 };
 
 const ACCESS: Words = {
-  "noRight notServing": "This browser's permission to trade has ended. Log in again.",
+  "noRight notServing": "This browser's permission to trade has ended. Send it again, and your login renews it.",
   tooManyAgents: "Too many browsers and bots can trade for you. Use End all sessions in your account's dialog.",
   subaccountPaused: "Your account's guards have paused trading. You can still cancel orders and reduce positions.",
   vetoed: "The venue's rules do not allow this for your account. Ask its support.",
   keyInUse: "This key has or had an account already. Choose a new one.",
   noApproval: "Your account's second key must approve this, which the site cannot do. Ask the venue's support.",
-  "badSignature noConsent signerFailed": "Your signature was not accepted. Log in again.",
+  "badSignature noConsent signerFailed": "Your signature was not accepted. Try again, and confirm with your login.",
 };
 
 const DELIVERY: Words = {
@@ -84,6 +84,9 @@ const DELIVERY: Words = {
   "badSeed badBody badSeal contentMalformed malformedRun malformedArguments handlerFailed oversize gasLimitOutOfRange":
     "The venue could not process this. Reload the page, and tell its support if it happens again.",
 };
+
+/** LG5: if an agent has signed, these mean that it is of no use until it is renewed. */
+export const AGENT_FAULTS = "noRight notServing unknownSender insufficientForFee senderClosed badSignature signerFailed".split(" ");
 
 export const UNCONFIRMED =
   "The venue has not confirmed this, and it may still happen. Check your orders and balances before you try again.";

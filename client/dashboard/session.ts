@@ -16,6 +16,8 @@ export interface Done {
   readonly isDone: boolean;
   /** Shown to the user. */
   readonly text: string;
+  /** The key that has signed has no rights or no money for fees. */
+  readonly isKeyUnfit?: true;
 }
 
 /** Sends something with the key, usually as a task of the worker. It must not keep the key. */

@@ -6,7 +6,7 @@ import { rekey } from "../../rekey/index.ts";
 import type { Verdict } from "../proof/questions.ts";
 import type { Node, Tasks } from "../proof/worker.ts";
 import type { Done } from "../session.ts";
-import { clientOf, doneOf, readerOf } from "./signed_task.ts";
+import { clientOf, plainDoneOf, readerOf } from "./signed_task.ts";
 
 export type AccountTask =
   | { readonly type: "accountOfKey"; readonly key: AccountId }
@@ -24,8 +24,8 @@ export const tasks: Tasks = {
   accountOfKey: ({ key }: Task<"accountOfKey">, node) => readerOf(node).use(rekey).rekey.accountOf(key),
   mainBalance,
   coldMoney,
-  revive: (task: Task<"revive">, node) => doneOf(revive(task, node)),
-  changeKey: (task: Task<"changeKey">, node) => doneOf(changeKey(task, node)),
+  revive: (task: Task<"revive">, node) => plainDoneOf(revive(task, node)),
+  changeKey: (task: Task<"changeKey">, node) => plainDoneOf(changeKey(task, node)),
 };
 
 /** The open account and its cold money together. Undefined if there is neither. */

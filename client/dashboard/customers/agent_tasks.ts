@@ -12,7 +12,7 @@ import { endAgents } from "../../rekey/agents.ts";
 import type { Node, Tasks } from "../proof/worker.ts";
 import type { Done } from "../session.ts";
 import { AGENT_LIFE_MS, agentsToEnd, feeMoneyOf, SUBACCOUNTS } from "./agent_terms.ts";
-import { clientOf, doneOf } from "./signed_task.ts";
+import { clientOf, plainDoneOf } from "./signed_task.ts";
 import type { Agent } from "./stored_login.ts";
 
 export type AgentTask = AgentsTask | RenewalTask | EndTask;
@@ -43,10 +43,10 @@ const PLAINLY = { sealed: false, prove: false } as const;
 const LOW_DIVISOR = 4n;
 
 export const tasks: Tasks = {
-  renewAgents: (task: RenewalTask, node) => doneOf(renew(task, node)),
+  renewAgents: (task: RenewalTask, node) => plainDoneOf(renew(task, node)),
   checkAgents: (task: AgentsTask, node) => check(task, node),
-  retireAgents: (task: AgentsTask, node) => doneOf(retire(task, node)),
-  endAgents: (task: EndTask, node) => doneOf(endAll(task, node)),
+  retireAgents: (task: AgentsTask, node) => plainDoneOf(retire(task, node)),
+  endAgents: (task: EndTask, node) => plainDoneOf(endAll(task, node)),
 };
 
 async function stateOf(client: Client, owner: AccountId, agent: Agent) {

@@ -3,26 +3,22 @@
 import type { AccountId } from "../../../types/ids.ts";
 import type { VenueJson } from "../../venue_site.ts";
 import { runTask } from "../proof/prove.ts";
-import type { Task, Verdict } from "../proof/questions.ts";
-import { type Done, interrupted } from "../session.ts";
+import type { Verdict } from "../proof/questions.ts";
+import { sendTask } from "../sending.ts";
+import type { Done } from "../session.ts";
 import type { Store } from "../store.ts";
 import type { AccountTask } from "./account_tasks.ts";
 import type { AgentTask } from "./agent_tasks.ts";
 import { type Connection, chosenNode } from "./connection.ts";
 import { LoginError } from "./login_error.ts";
 
-/** Runs a task that sends something. */
-export async function sendTask<Result extends Done>(node: string, task: Task): Promise<Result | Done> {
-  const result = await runTask<Result>(node, task);
-  return "isDone" in result ? result : interrupted(result);
-}
-
 export function chainTasksOf({ modules, catalog }: VenueJson, connection: Store<Connection>) {
   const hasRent = modules.includes("rent");
   const assets = catalog.assets.map(({ asset }) => asset);
   const node = (): Promise<string> => chosenNode(connection);
   const read = async <Result>(task: AccountTask | AgentTask) => runTask<Result>(await node(), task);
-  const send = async <Result extends Done>(task: AccountTask | AgentTask) => sendTask<Result>(await node(), task);
+  // LG16: these tasks change who may sign, or revive the account.
+  const send = async <Result extends Done>(task: AccountTask | AgentTask) => sendTask<Result>(await node(), task, { mayRunLate: true });
 
   async function accountOfKey(key: AccountId) {
     const found = await read<{ readonly account: AccountId; readonly isRetired: boolean }>({ type: "accountOfKey", key });

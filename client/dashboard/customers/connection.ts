@@ -28,9 +28,9 @@ const STILL = { afterMs: 5_000, rounds: 3 } as const;
 /** The first heads after a halt may have old certificates. */
 const DOUBTS_MAX = 3;
 const LOST = { ok: false, reason: "unanswered" } as const;
-const NO_BLOCKS = "The venue shows no new blocks, or this device's clock is wrong. What you see may be old.";
+const NO_BLOCKS = "The venue shows no new blocks, or this device's clock is wrong.";
 const TROUBLES: Readonly<Record<string, string>> = {
-  unanswered: "The connection to the venue is lost. What you see may be old. The page keeps trying.",
+  unanswered: "The connection to the venue is lost. The page keeps trying.",
   stale: NO_BLOCKS,
   behind: NO_BLOCKS,
   notCertified: NO_BLOCKS,

@@ -178,7 +178,10 @@ export async function openSession(venue: VenueJson, connection: Store<Connection
       const agent = own?.agents.find((each) => each.desk === desk);
       // The owner signs this order, so that a position can be closed even if the agents cannot be renewed.
       if (own === undefined || agent === undefined || !canTrade(own)) return asOwner("Send this order, and enable trading", send);
-      return send({ type: "agent", id: agent.id, key: agent.key, owner: own.account });
+      const done = await send({ type: "agent", id: agent.id, key: agent.key, owner: own.account });
+      // LG5: the next order then prompts, and renews the agents.
+      if (done.isKeyUnfit) await amend(own, { tillMs: 0 });
+      return done;
     },
     async logOut() {
       const own = login.value;

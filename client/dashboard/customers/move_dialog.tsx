@@ -42,6 +42,7 @@ export function MoveDialog({ venue, session, login, onClose }: MoveProps) {
       {next === undefined && (
         <>
           <p>Your account keeps its id, money, positions and orders. Your present login, its recovery key and all sessions stop working.</p>
+          {venue.custody !== undefined && <p>Your exit address becomes that of the new wallet. Without a wallet, it is removed.</p>}
           <h3>To another address of a wallet</h3>
           <p class="soft">Select that address in the wallet first.</p>
           <WalletChoice onChoice={choose} />

@@ -4,6 +4,7 @@ import type { ComponentChildren, ComponentType } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { VenueJson } from "../../venue_site.ts";
 import { route } from "../route.ts";
+import { useHold } from "../sending.ts";
 import { SessionContext } from "../session.ts";
 import { type Store, useStore } from "../store.ts";
 import { AccountDialog } from "./account_dialog.tsx";
@@ -49,6 +50,7 @@ export interface ShellProps {
 export function Shell({ venue, pages, Inbox, session, connection }: ShellProps) {
   const { page, name } = useStore(route);
   const { node, trouble, isProven } = useStore(connection);
+  useHold(trouble);
   const login = useStore(session.login);
   const open = pages.find(({ path }) => path === page) ?? pages[0];
   useEffect(() => {

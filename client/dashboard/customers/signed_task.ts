@@ -5,7 +5,7 @@ import { ClientError } from "../../modules/errors.ts";
 import { signerOf } from "../proof/signer_of.ts";
 import type { SigningKey } from "../proof/signing_key.ts";
 import type { Node } from "../proof/worker.ts";
-import { MAY_BE_SEEN, UNCONFIRMED, type Words, wordsOf } from "../result_words.ts";
+import { AGENT_FAULTS, MAY_BE_SEEN, UNCONFIRMED, type Words, wordsOf } from "../result_words.ts";
 import type { Done } from "../session.ts";
 
 export type Nodes = Pick<Node, "urls" | "chainId" | "checkpoint">;
@@ -23,16 +23,20 @@ export function readerOf(node: Node): Client {
   return reader;
 }
 
-/** `own` has the words for codes that mean something else on this page. */
-export async function doneOf<Result extends Done>(work: Promise<Result>, own: Words = {}): Promise<Result | Done> {
-  try {
-    return await work;
-  } catch (error) {
-    if (!(error instanceof ClientError)) throw error;
-    if (error.mayHappenUntil !== "never") return { isDone: false, text: UNCONFIRMED };
-    const part = error.receipt?.results.includes("ok") ? "Only a part was done. " : "";
-    const warning = error.mayBePublic ? ` ${MAY_BE_SEEN}` : "";
-    // LG14: only the message about a wrong input is written for a person.
-    return { isDone: false, text: error.reason === "badInput" ? error.message : part + wordsOf(error.reason, own) + warning };
-  }
+/** For an order. `own` has the words for codes that mean something else on this page. */
+export const doneOf = <Result extends Done>(work: Promise<Result>, own: Words = {}): Promise<Result | Done> =>
+  work.catch((error: unknown) => failureOf(error, own, ` ${MAY_BE_SEEN}`));
+
+/** The same for what nobody can trade ahead of, such as a transfer. It does not matter who has seen that. */
+export const plainDoneOf = <Result extends Done>(work: Promise<Result>, own: Words = {}): Promise<Result | Done> =>
+  work.catch((error: unknown) => failureOf(error, own, ""));
+
+function failureOf(error: unknown, own: Words, ifPublic: string): Done {
+  if (!(error instanceof ClientError)) throw error;
+  if (error.mayHappenUntil !== "never") return { isDone: false, text: UNCONFIRMED };
+  // LG14: only the message about a wrong input is written for a person.
+  if (error.reason === "badInput") return { isDone: false, text: error.message };
+  const part = error.receipt?.results.includes("ok") ? "Only a part was done. " : "";
+  const text = part + wordsOf(error.reason, own) + (error.mayBePublic ? ifPublic : "");
+  return AGENT_FAULTS.includes(error.reason) ? { isDone: false, text, isKeyUnfit: true } : { isDone: false, text };
 }

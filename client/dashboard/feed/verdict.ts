@@ -40,7 +40,7 @@ export function verdictOf(input: ResultInput): Verdict {
   const answering = witnesses.filter(({ said }) => said !== undefined);
   if (answering.length === 0 && witnesses.length > 0) {
     const silence = witnesses.length === 1 ? "The node does not respond" : `None of the ${witnesses.length} nodes responds`;
-    return { state: "unknown", word: "No response", sentence: reportedWhy ?? `${silence}. This page keeps trying.` };
+    return { state: "unknown", word: "No response", sentence: sentenceCase(reportedWhy ?? `${silence}. This page keeps trying.`) };
   }
   const height = Math.max(0, ...answering.map(({ said }) => said?.finalHeight ?? 0));
   if (height === 0 || witnesses.length === 0) {
@@ -56,6 +56,10 @@ export function verdictOf(input: ResultInput): Verdict {
   }
   return { state: "final", word: "Final", sentence: describeVoters(input) };
 }
+
+/** For the banner of a page that sends. Undefined while the chain finalizes. */
+export const troubleOf = ({ state, word, sentence }: Verdict): string | undefined =>
+  state === "final" ? undefined : `${word}. ${sentence}`.trim();
 
 /** The reason that the most nodes report. */
 function commonReason(witnesses: readonly Witness[]): string | undefined {

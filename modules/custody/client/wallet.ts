@@ -25,6 +25,8 @@ import { switchWallet } from "./wallet_chains.ts";
 interface WalletTerms extends ContractLocation {
   /** Of the module. With it, the wallet refuses a deposit that the chain would not credit. */
   readonly version?: number | undefined;
+  /** The token's symbol, for messages. */
+  readonly symbol?: string | undefined;
   /** CU123: asks the chain whether it has a deficit now. Without it, the wallet knows no chain, and deposits without that check. */
   readonly askDeficit?: ((signal?: AbortSignal) => Promise<boolean>) | undefined;
 }
@@ -107,9 +109,10 @@ export function custodyWallet(provider: EvmProvider, location: WalletTerms): Cus
     if (version > (location.version ?? version)) throw new EvmError("badInput", `Nothing was sent. ${NEEDS_VERSION_2}`);
     if (!isOperating({ phase })) throw new EvmError("paused", REFUSALS.IsClosed);
     if (isPaused) throw new EvmError("paused", REFUSALS.IsPaused);
-    if (amount < depositMin) throw new EvmError("belowMinimum", `The minimum deposit is ${formatUnits(depositMin, decimals)}.`);
+    const moneyOf = (units: bigint): string => `${formatUnits(units, decimals)} ${location.symbol ?? "of the token"}`;
+    if (amount < depositMin) throw new EvmError("belowMinimum", `The minimum deposit is ${moneyOf(depositMin)}.`);
     const balance = await readToken(token, calldataOf("balanceOf(address)", from));
-    if (balance < amount) throw new EvmError("fundsTooLow", `${from} has only ${formatUnits(balance, decimals)} of the token.`);
+    if (balance < amount) throw new EvmError("fundsTooLow", `${from} has only ${moneyOf(balance)}.`);
     async function send(stage: "approve" | "deposit", to: string, data: string) {
       // An approval can take half an hour, so each transaction has its own check.
       if (acceptDeficit !== true) await requireNoDeficit(location, signal);

@@ -222,7 +222,7 @@ onBoth("CU30: custodyWallet approves the exact amount, follows the deposit, and 
     [await wallet.depositStage(transaction), await wallet.depositStage(ACCOUNT)],
     [{ stage: "finalized", ...logged }, { stage: "pending" }],
   );
-  await t.rejects(wallet.deposit({ ...terms, amount: USD }), { code: "belowMinimum", message: "minimum deposit is 5." });
+  await t.rejects(wallet.deposit({ ...terms, amount: USD }), { code: "belowMinimum", message: "minimum deposit is 5 of the token." });
   await t.rejects(wallet.deposit({ ...terms, amount: FUNDS }), { code: "fundsTooLow" });
   await t.rejects(custodyWallet(evm, { ...deployment, contract: TO }).terms(), { code: "noContract" });
   const through = (method: string, answer: () => unknown, evmChainId = deployment.evmChainId) =>

@@ -2,7 +2,9 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { MarketInfo } from "../../../client/catalog.ts";
+import { SendButton, SendingNote } from "../../../client/dashboard/look/send_button.tsx";
 import { runTask } from "../../../client/dashboard/proof/prove.ts";
+import { sendTask } from "../../../client/dashboard/sending.ts";
 import type { Done } from "../../../client/dashboard/session.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
@@ -114,6 +116,7 @@ function Forms({
           <Buttons verbs={["Buy", "Sell"]} />
         </form>
       )}
+      <SendingNote />
     </>
   );
 }
@@ -127,15 +130,16 @@ const Field = ({ label, name }: Readonly<Record<"label" | "name", string>>) => (
 const Buttons = ({ verbs }: { readonly verbs: readonly string[] }) => (
   <>
     {verbs.map((verb) => (
-      <button key={verb} type="submit" name="act" value={verb}>
+      <SendButton key={verb} act={verb}>
         {verb}
-      </button>
+      </SendButton>
     ))}
   </>
 );
 
 async function ask(node: string, given: Omit<HiddenTask, "type" | "url">): Promise<HiddenDone> {
   const task: HiddenTask = { type: "hidden", url: new URL(node, document.baseURI).href, ...given };
+  if (given.act.name !== "read") return sendTask<HiddenDone>(node, task);
   const result = await runTask<HiddenDone>(node, task);
   return "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}` };
 }

@@ -2,7 +2,8 @@
 
 import { useEffect } from "preact/hooks";
 import { type Catalog, formatGrains, type MarketInfo, parseGrains, parseSize, type TradedAsset } from "../../../client/catalog.ts";
-import { runTask } from "../../../client/dashboard/proof/prove.ts";
+import { SendButton, SendingNote } from "../../../client/dashboard/look/send_button.tsx";
+import { sendTask } from "../../../client/dashboard/sending.ts";
 import type { Done } from "../../../client/dashboard/session.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
@@ -109,9 +110,9 @@ function Forms({ quote, spots, lender, subaccount, send }: FormsProps) {
           {label} <input name="amount" required inputMode="decimal" autocomplete="off" />
         </label>
         {Object.keys(acts).map((verb) => (
-          <button key={verb} type="submit" name="act" value={verb}>
+          <SendButton key={verb} act={verb}>
             {verb}
-          </button>
+          </SendButton>
         ))}
       </form>
     );
@@ -121,6 +122,7 @@ function Forms({ quote, spots, lender, subaccount, send }: FormsProps) {
       {form(`Lend (${symbol})`, { Supply: supply, Redeem: redeem })}
       {spots.map((spot) => form(`Collateral (${spot.base.symbol})`, { Post: moveLots("post", spot), Release: moveLots("release", spot) }))}
       {form(`Loan (${symbol})`, { Borrow: move("withdraw"), Repay: move("deposit") })}
+      <SendingNote />
     </>
   );
 }
@@ -129,8 +131,7 @@ function Forms({ quote, spots, lender, subaccount, send }: FormsProps) {
 async function perform(node: string, seed: string, actOf: () => LendingAct): Promise<Done> {
   try {
     const task: LendingTask = { type: "lending", seed, ...actOf() };
-    const result = await runTask<Done>(node, task);
-    return "isDone" in result ? result : { isDone: false, text: `Failed: ${result.text}.` };
+    return await sendTask(node, task);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return { isDone: false, text: `${capitalized(error.message)}.` };

@@ -1,6 +1,6 @@
 /** Signs and sends the user's actions in the dashboard's worker. The seed comes with each action and is not kept. */
 
-import { clientOf, doneOf, type Nodes } from "../../../client/dashboard/customers/signed_task.ts";
+import { clientOf, type Nodes, plainDoneOf } from "../../../client/dashboard/customers/signed_task.ts";
 import type { Done } from "../../../client/dashboard/session.ts";
 import { accountOfRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
 import { openSubaccount } from "../../../client/market_operations.ts";
@@ -35,7 +35,7 @@ export const LENDING_WORDS = {
 
 export async function perform({ seed, ...act }: LendingTask, nodes: Nodes): Promise<Done> {
   if (accountOfRecoveryKey(parseRecoveryKey(seed)) === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
-  return await doneOf(send(new MarketsContext(clientOf(nodes, { type: "seed", seed }, { orderLinks: true })), act), LENDING_WORDS);
+  return await plainDoneOf(send(new MarketsContext(clientOf(nodes, { type: "seed", seed }, { orderLinks: true })), act), LENDING_WORDS);
 }
 
 async function send(context: MarketsContext, { name, fields }: LendingAct): Promise<Done> {

@@ -7,15 +7,8 @@ import type { ModuleOperation } from "../../../client/modules/interface.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../api.ts";
 import { triggerCallOf } from "./calls.ts";
-import {
-  canAmendTriggers,
-  canCancelAllTriggers,
-  hasTriggerOptions,
-  mayLookUnused,
-  unlinkedPendingOf,
-  withCoverKept,
-} from "./earlier_chains.ts";
-import { exitsOf } from "./exits.ts";
+import { canAmendTriggers, canCancelAllTriggers, hasTriggerOptions, mayLookUnused, withCoverKept } from "./earlier_chains.ts";
+import { exitsOf, resizedLotsOf } from "./exits.ts";
 import {
   type Cancellable,
   coveredLotsOf,
@@ -131,13 +124,6 @@ function planOrderChange(account: Account, { old, next }: Change, rules: Rules, 
     return storedTriggerOf(resizing?.after ?? exit);
   });
   return { operations, after, exits, isInPlace };
-}
-
-/** AM3: the size of an exit whose entry will have `lots` open. Only its pending lots change, and an exit for a part does not grow. */
-function resizedLotsOf(exit: StoredTrigger, entry: Entry, lots: number): number {
-  // The trigger may have been read before the entry's last fill.
-  const pending = exit.isExit ? Math.min(exit.pendingSize ?? 0, entry.size) : unlinkedPendingOf(exit, entry);
-  return exit.size - pending + (pending === entry.size ? lots : Math.min(pending, lots));
 }
 
 /** AM2: in place where the chain can, and without losing cover either way. */

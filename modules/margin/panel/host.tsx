@@ -6,6 +6,7 @@ import { type MarketInfo, parseGrains } from "../../../client/catalog.ts";
 import { ask } from "../../../client/dashboard/ask.ts";
 import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
 import { accountOf } from "../../../client/dashboard/explorer/responses.ts";
+import { troubleOf } from "../../../client/dashboard/feed/verdict.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { type Done, SessionContext, type Signed } from "../../../client/dashboard/session.ts";
 import { createStore, useStore } from "../../../client/dashboard/store.ts";
@@ -47,7 +48,7 @@ export function Host({
     catalog,
     linkOf,
     subaccount,
-    trouble: verdict.state === "final" ? undefined : `${verdict.word}. ${verdict.sentence}`,
+    trouble: troubleOf(verdict),
     identity: <Identity node={node} catalog={catalog} subaccount={subaccount} />,
     login: testnetId ? { text: "Use a test account", run: (market) => borrow({ node, subaccount }, market, testnetId) } : undefined,
   };

@@ -1,6 +1,6 @@
 /** Signs and sends a trader's actions through the SDK's client, in the worker. The key comes with each action, and is not kept beyond it. */
 
-import { doneOf, type Nodes } from "../../../client/dashboard/customers/signed_task.ts";
+import { doneOf, type Nodes, plainDoneOf } from "../../../client/dashboard/customers/signed_task.ts";
 import { signerOf } from "../../../client/dashboard/proof/signer_of.ts";
 import { cancelAllOrders, cancelOrder, deposit, openSubaccount, withdraw } from "../../../client/market_operations.ts";
 import { MarketsContext } from "../../../client/markets/context.ts";
@@ -64,7 +64,7 @@ export function performWith(client: Client, { key, subaccount, act }: SignedTask
   const context = new MarketsContext(client);
   const sender = { context, owner: key.type === "agent" ? key.owner : context.account, subaccount };
   return act.type === "move"
-    ? doneOf(move(sender, act), MOVE_WORDS)
+    ? plainDoneOf(move(sender, act), MOVE_WORDS)
     : doneOf(tradeInTurn(sender, act.groups), subaccount === 0 ? {} : MARGIN_WORDS);
 }
 

@@ -6,10 +6,12 @@ import { CATALOG } from "../../../test/client/dashboard/catalog.ts";
 import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { planChange } from "../client/planner.ts";
 import { bracketIdsOf } from "../client/terms.ts";
+import { createBlockClock } from "../panel/screen/block_clock.ts";
 import { amendingOf, amendingTriggerOf, cancellingOf, protectingOf } from "../panel/screen/changes.ts";
 import { firedTextOf } from "../panel/screen/checks.ts";
 import { closePlanOf, movedTextOf, WHOLE_AT_MARKET } from "../panel/screen/close_plan.ts";
-import { csvOf, HISTORIES } from "../panel/screen/history_rows.ts";
+import { effectsOf } from "../panel/screen/effects.ts";
+import { csvOf, HISTORIES, withAmendments } from "../panel/screen/history_rows.ts";
 import { movableOf, returnOf, waitingOf } from "../panel/screen/own.ts";
 import { EMPTY_ENTRY, planOf } from "../panel/screen/plan.ts";
 import { profitOf, worthOf } from "../panel/screen/profit.ts";
@@ -167,6 +169,63 @@ t.test("X16: a bracket follows its entry, and outlives one that has fills", asyn
   const waiting = { ...held, health: { triggers: [{ ...stop, size: 1_000, pendingSize: 1_000, isExit: true, entryId: 7 }] } };
   const protecting = protectingOf(perpetual, waiting, { takeProfit: "", stop: "80" });
   t.match(protecting, [{ type: "placeTrigger" }], "X264: the stop of an unfilled entry does not protect the position");
+});
+
+t.test("LG15: a dialog lists every trigger that it changes, and TP/SL leaves none beside those that it shows", async (t) => {
+  const stop = { market: 2, kind: "stop", side: "sell", isReduceOnly: true, size: 500, limit: 7_000 };
+  const triggers = [8_000, 7_500].map((triggerPrice, id) => ({ ...stop, id: id + 1, triggerPrice }));
+  const position = { market: 2, size: 1_000, mark: 10_000, liquidationPrice: 6_000 };
+  const own = { ...NOTHING, health: { triggers, positions: [position] }, positions: [position] };
+  const effectsFor = (price) => effectsOf(perpetual, protectingOf(perpetual, { ...own, position }, { takeProfit: "", stop: price }), own);
+  const cancelled = "Cancels the stop for 0.500 at 75.00.";
+  t.strictSame(effectsFor(""), { changes: ["Cancels the stop for 0.500 at 80.00.", cancelled], warning: undefined });
+  const changes = [cancelled, "Changes the stop for 0.500 at 80.00 to one for the whole position at 70.00."];
+  t.strictSame(effectsFor("70"), { changes, warning: undefined });
+  t.match(effectsFor("60").warning, "liquidated at 60.00, before this stop fires");
+  const exit = { ...triggers[0], size: 1_000, pendingSize: 1_000, isExit: true, entryId: 7 };
+  const amending = amendingOf(perpetual, ENTRY, { price: "91", size: "2" }, { triggers: [exit] });
+  t.strictSame(effectsOf(perpetual, amending, NOTHING).changes, [
+    "Changes the order for 1.000 at 90.00 to one for 2.000 at 91.00.",
+    "Changes its stop for 1.000 at 80.00 to 2.000.",
+  ]);
+});
+
+t.test("LG15: a stop loss beyond the liquidation price gets a warning, and no figure of its loss", async (t) => {
+  for (const [side, near, far] of [
+    ["buy", "95", "70"],
+    ["sell", "105", "130"],
+  ]) {
+    const [early, late] = [near, far].map((stopLoss) => plan({ side, size: "50", hasBracket: true, stopLoss }));
+    t.equal(early.warning, undefined);
+    t.match(late.warning, /^You would be liquidated at [\d.]+, before this stop fires/);
+    t.same(late.rows.at(-1), ["At the stop loss", "Liquidated before"]);
+  }
+  const positions = [{ market: 2, size: 1_000, cost: 100 * USD, mark: 10_000, buys: 0, sells: 0, liquidationPrice: 8_000 }];
+  const own = { ...FUNDED, positions, health: { ...FUNDED.health, positions } };
+  t.match(plan({ type: "Stop", side: "sell", size: "1", trigger: "79", isReduceOnly: true }, { own }).warning, "liquidated at 80.00");
+});
+
+t.test("LG16: a figure is as old as its block, also on a device whose clock is ahead", async (t) => {
+  const clock = createBlockClock();
+  const ages = [
+    [0, 81_000, false],
+    [100_000, 110_000, true],
+    [100_000, 119_000, false],
+    [200_000, 300_000, true],
+  ].map(([blockMs, nowMs, hasJustArrived]) => clock.ageMsOf(blockMs, { nowMs, hasJustArrived }));
+  t.same(ages, [81_000, 0, 9_000, 70_000]);
+});
+
+t.test("withAmendments: an order that its successor has replaced is amended, and not cancelled", async (t) => {
+  const row = (id, placedMs, timeMs) => ({
+    order: { market: 2, id, placedMs, timeMs, why: "cancelled" },
+    cells: [{ exact: "cancelled" }, {}],
+  });
+  const rows = withAmendments([row(1, 20, 30), row(1, 10, 20), row(2, 10, 40), row(3, 50, 50)], [{ market: 2, id: 2, placedMs: 40 }]);
+  t.same(
+    rows.map(({ cells }) => cells[0].exact),
+    ["cancelled", "amended", "amended", "cancelled"],
+  );
 });
 
 const ENTRY = { market: 2, id: 7, side: "buy", price: 9_000, size: 1_000, tillMs: 0, isPostOnly: true };

@@ -18,8 +18,8 @@ export const REPORTERS = [30, 31, 32, 33];
 
 export type ServedVenue = Awaited<ReturnType<typeof serveVenue>>;
 
-export async function serveVenue(module = "margin") {
-  const net = await startTestnet({ validators: 1, module });
+export async function serveVenue(module = "margin", { validators = 1 } = {}) {
+  const net = await startTestnet({ validators, module });
   const clientOf = (index: number, options = {}) =>
     createNativeClient({ url: net.url, account: testnetAccount(index), ...options })
       .use(margin)

@@ -5,6 +5,7 @@ import { useStore } from "../../../client/dashboard/store.ts";
 import { subaccountFor } from "../../margin/client/subaccounts.ts";
 import { CloseButton } from "../../margin/panel/screen/closing.tsx";
 import type { Figure } from "../../margin/panel/screen/controls.tsx";
+import { Notice, useStaleText } from "../../margin/panel/screen/notice.tsx";
 import type { Plan } from "../../margin/panel/screen/plan.ts";
 import type { ScreenProps } from "../../margin/panel/screen/props.ts";
 import { Result, useSender } from "../../margin/panel/screen/send.tsx";
@@ -64,8 +65,11 @@ export function Trade({ screen: given, market, marks }: TradeProps) {
 /** What was typed for one series is not kept for the next. */
 function Order({ screen, market, marks }: TradeProps) {
   const draft = useDraft(market);
-  const { book, staleSinceMs } = useBook(screen.node, market);
-  const { own, isLoggedIn } = useOwn(screen, [market.quote]);
+  const live = useBook(screen.node, market);
+  const { book } = live;
+  const trading = useOwn(screen, [market.quote]);
+  const { own, isLoggedIn } = trading;
+  const stale = useStaleText(screen, [live, trading]);
   const isCovered = market.series?.ceiling !== undefined;
   const positions = usePortfolio(screen.node, isCovered ? own : undefined)?.positions ?? [];
   function coverRowsOf({ steps: [step] = [] }: Plan): readonly Figure[] {
@@ -79,6 +83,7 @@ function Order({ screen, market, marks }: TradeProps) {
   return (
     <>
       <section class="panel depths" aria-label="Order book">
+        <Notice text={stale} />
         <Book market={market} book={book} choosePrice={draft.choosePrice} />
       </section>
       <Ticket
@@ -90,7 +95,6 @@ function Order({ screen, market, marks }: TradeProps) {
         own={own}
         isLoggedIn={isLoggedIn}
         contract={undefined}
-        isStale={staleSinceMs !== undefined}
         moreRows={coverRowsOf}
       />
     </>

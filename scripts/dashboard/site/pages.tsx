@@ -10,6 +10,7 @@ import type { OwnedAccount } from "../../../modules/margin/client/context.ts";
 import { purposeOfSubaccount } from "../../../modules/margin/client/subaccounts.ts";
 import { useInbox } from "../../../modules/margin/panel/notifications/inbox.tsx";
 import { useTradeNotifications } from "../../../modules/margin/panel/notifications/use_trades.ts";
+import { useStaleText } from "../../../modules/margin/panel/screen/notice.tsx";
 import { holdingOf, movableOf, type Own, POCKET_NAMES } from "../../../modules/margin/panel/screen/own.ts";
 import { Portfolio } from "../../../modules/margin/panel/screen/portfolio.tsx";
 import { TradingScreen } from "../../../modules/margin/panel/screen/screen.tsx";
@@ -17,7 +18,7 @@ import { senderOf } from "../../../modules/margin/panel/screen/send.tsx";
 import { TransferButton } from "../../../modules/margin/panel/screen/transfer.tsx";
 import { useAccounts } from "../../../modules/margin/panel/screen/use_accounts.ts";
 import { useOwn } from "../../../modules/margin/panel/screen/use_own.ts";
-import { hasMargin } from "../../../modules/margin/panel/screen/use_venue.ts";
+import { hasMargin, useAnyBook } from "../../../modules/margin/panel/screen/use_venue.ts";
 import type { Pocket } from "../../../modules/margin/panel/tasks.ts";
 import { cashText } from "../../../modules/markets/panel/numbers.ts";
 
@@ -31,6 +32,7 @@ function Transfers(props: SitePageProps) {
   const number = venue.custody?.asset ?? catalog.feeAsset;
   const asset = catalog.traded.find((each) => each.asset === number);
   const { own } = useOwn({ node, catalog }, []);
+  const trouble = useStaleText(props, [useAnyBook({ node, catalog })]);
   const pockets = own?.health === undefined ? (["spot"] as const) : (["spot", "margin"] as const);
   const accounts = useAccounts(node, hasMargin({ catalog }) ? own?.owner : undefined);
   const sources =
@@ -40,7 +42,13 @@ function Transfers(props: SitePageProps) {
   const balanceText = (units: bigint): string =>
     asset === undefined ? moneyOf(findAsset(catalog, number), units) : cashText(asset, units / 10n ** BigInt(asset.grainDigits));
   return (
-    <TransfersPage {...props} sources={sources} areSourcesKnown={own !== undefined || asset === undefined} balanceText={balanceText}>
+    <TransfersPage
+      {...props}
+      trouble={trouble}
+      sources={sources}
+      areSourcesKnown={own !== undefined || asset === undefined}
+      balanceText={balanceText}
+    >
       <TransferButton node={node} asset={asset} />
     </TransfersPage>
   );

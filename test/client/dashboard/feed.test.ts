@@ -3,7 +3,7 @@
 import t from "tap";
 import { finalBlocksOf, secondsOf } from "../../../client/dashboard/feed/seconds.ts";
 import { bandsAfter, type TestnetStatus, testnetStatusOf } from "../../../client/dashboard/feed/testnet.ts";
-import { type ResultInput, verdictOf } from "../../../client/dashboard/feed/verdict.ts";
+import { type ResultInput, troubleOf, verdictOf } from "../../../client/dashboard/feed/verdict.ts";
 import { createViewWindow, latestViewsOf, outcomesOf, type SeenView } from "../../../client/dashboard/feed/views.ts";
 import type { VotingState } from "../../../types/rpc/status.ts";
 
@@ -79,6 +79,8 @@ t.test("verdictOf: the response, and why", async (t) => {
     reportedWhy: undefined,
     weights: [1, 1, 1, 1],
   };
+  const stopped = verdictOf({ ...input, witnesses: [{ name: "v0", said: undefined }], reportedWhy: "the testnet does not respond" });
+  t.equal(troubleOf(stopped), "No response. The testnet does not respond.");
   t.match(verdictOf(input), { state: "final", sentence: "All 4 validators vote." });
   t.match(verdictOf({ ...input, witnesses: [node("full", 90)] }), { state: "final", sentence: "New blocks become final." });
   t.match(verdictOf({ ...input, witnesses: seeing("voting", "silent") }), {

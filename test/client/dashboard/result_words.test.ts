@@ -2,7 +2,7 @@
  *  code fails this test until somebody has decided which it is. */
 
 import t from "tap";
-import { doneOf } from "../../../client/dashboard/customers/signed_task.ts";
+import { doneOf, plainDoneOf } from "../../../client/dashboard/customers/signed_task.ts";
 import { knownWordsOf, MAY_BE_SEEN, UNCONFIRMED, wordsOf } from "../../../client/dashboard/result_words.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { POOL_REFUSALS, SEALED_REFUSALS } from "../../../engine/mempool/refusals.ts";
@@ -81,6 +81,9 @@ t.test("LG14: no kind of failure shows the node's advice", async (t) => {
     [{ type: "unfinished", reason: "deadline", mayHappenUntil: 9 }, UNCONFIRMED],
   ];
   for (const [details, text] of cases) t.same(await describe(details), { isDone: false, text });
+  const lacking = new ClientError(advice, { ...executed("fundsTooLow", []), advice, mayBePublic: true });
+  t.equal((await plainDoneOf(Promise.reject(lacking))).text, wordsOf("fundsTooLow"), "nobody can trade ahead of a transfer");
+  t.equal((await describe(executed("noRight", []))).isKeyUnfit, true);
   t.match((await describe(executed("someNewCode", []))).text, /support the reason "some new code"\.$/);
   const refused = new ClientError(advice, { type: "executed", reason: "accountOwes", advice });
   t.same(await doneOf(Promise.reject(refused)), { isDone: false, text: wordsOf("accountOwes") });

@@ -1,5 +1,7 @@
 /** What a customer does on the site, by the names that a screen reader gives its controls. */
 
+import { join } from "node:path";
+import process from "node:process";
 import type { Page } from "playwright-core";
 import { WALLET } from "./site_browser.ts";
 
@@ -9,6 +11,12 @@ export const visit = (page: Page, name: string) =>
 export const mainAccount = (page: Page) => page.getByRole("region", { name: "Main account" });
 export const underWay = (page: Page) => page.getByRole("region", { name: "Under way" });
 export const positions = (page: Page) => page.getByRole("table", { name: "Positions" });
+
+/** Saves a picture if SCREENSHOTS names a directory. */
+export async function shoot(page: Page, name: string): Promise<void> {
+  const { SCREENSHOTS } = process.env;
+  if (SCREENSHOTS !== undefined) await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });
+}
 
 /** Resolves with the text of a result. Throws with that of a failure. */
 async function outcomeOf(page: Page, within: string, expected: RegExp): Promise<string> {
@@ -67,7 +75,7 @@ export async function beginMove(page: Page, choice: string): Promise<string> {
 /** Resolves when the deposit is sent. */
 export async function deposit(page: Page, amount: string): Promise<void> {
   await page.getByLabel("Amount (USD)").fill(amount);
-  await page.keyboard.press("Enter");
+  await button(page, "Deposit USD").click();
   await outcomeOf(page, ".transfer-form", /was submitted/);
 }
 
@@ -120,7 +128,7 @@ export async function withdraw(page: Page, { amount, to }: { readonly amount: st
     .waitFor();
   if (to !== undefined) await page.getByLabel(/^Recipient/).fill(to);
   await page.getByLabel("Amount (USD)").fill(amount);
-  await page.keyboard.press("Enter");
+  await button(page, "Withdraw USD").click();
   await outcomeOf(page, ".transfer-form", /was submitted/);
 }
 

@@ -1,8 +1,6 @@
 /** A trader's bad day on the customers' site, in Chromium on one validator. The test sets the mark and makes the market. If SCREENSHOTS
  *  names a directory, a picture of each state goes there. The tests run in order. */
 
-import { join } from "node:path";
-import process from "node:process";
 import t from "tap";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { FAST, serveVenue, until } from "../../../modules/margin/test/served_venue.ts";
@@ -10,7 +8,7 @@ import { toHex } from "../../../types/bytes.ts";
 import { hasNoBrowser } from "../../testnet/example_page.ts";
 import { checkLayout, SCREENS } from "./layout.ts";
 import { createWallet, openCustomer, serveSite } from "./site_browser.ts";
-import { button, chooseLogin, enterKey, positions, visit } from "./site_steps.ts";
+import { button, chooseLogin, enterKey, positions, shoot, visit } from "./site_steps.ts";
 
 t.setTimeout(600_000);
 
@@ -29,11 +27,6 @@ const isInSight = (locator) =>
     const { x, width, bottom } = element.getBoundingClientRect();
     return scrollY === 0 && element.contains(document.elementFromPoint(x + width / 2, bottom - 2));
   });
-
-async function shoot(page, name) {
-  const { SCREENSHOTS } = process.env;
-  if (SCREENSHOTS !== undefined) await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });
-}
 
 t.test("a trader's bad day", { skip: hasNoBrowser }, async (t) => {
   await using venue = await serveVenue();

@@ -6,7 +6,9 @@ import { SaveSeed } from "../../../../client/dashboard/customers/save_seed.tsx";
 import { connectedWallet } from "../../../../client/dashboard/customers/secrets.ts";
 import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
 import { addressesOf, type Wallet } from "../../../../client/dashboard/customers/wallets.ts";
+import { SendButton, SendingNote } from "../../../../client/dashboard/look/send_button.tsx";
 import { runTask } from "../../../../client/dashboard/proof/prove.ts";
+import { refusalToSend } from "../../../../client/dashboard/sending.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { custodyWallet, type WalletDeposit } from "../../client/wallet.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
@@ -80,7 +82,7 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
     setStep(`Confirm in ${wallet.name}…`);
     await session.check(login);
     await connectedWallet({ type: "wallet", rdns: wallet.rdns, name: wallet.name, address });
-    const contract = custodyWallet(wallet.provider, { ...terms, askDeficit });
+    const contract = custodyWallet(wallet.provider, { ...terms, askDeficit, symbol: asset.symbol });
     await contract.switchChain();
     await session.note({ payer: address });
     const waiting = new AbortController();
@@ -101,7 +103,7 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
 
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    run(deposit);
+    run(async () => refusalToSend() ?? deposit());
   };
   return (
     <form aria-label="Deposit" onSubmit={submit}>
@@ -117,9 +119,10 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
         <dd>{evm === undefined ? "–" : moneyOf(asset, evm.depositMin)}</dd>
       </dl>
       {evm?.isPaused === true && <p class="warn">The contract is paused, and takes no deposits now.</p>}
-      <button type="submit" class="main" aria-disabled={isBusy}>
+      <SendButton look="main" isDisabled={isBusy}>
         {isBusy ? step : `Deposit ${asset.symbol}`}
-      </button>
+      </SendButton>
+      <SendingNote />
       {outcome}
     </form>
   );

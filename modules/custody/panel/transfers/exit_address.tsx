@@ -1,9 +1,9 @@
 /** LG11: the address to which a wind-down pays the account's money. */
 
 import { useState } from "preact/hooks";
-import { sendTask } from "../../../../client/dashboard/customers/chain_tasks.ts";
 import type { OwnerUpkeep } from "../../../../client/dashboard/customers/customer_session.ts";
 import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
+import { sendTask } from "../../../../client/dashboard/sending.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { checksummed } from "../../crypto/address.ts";
 import { recipientOf, type TransfersContext } from "./context.ts";
@@ -16,7 +16,7 @@ const EVERY_MS = 8_000;
 export const keepExitAddress: OwnerUpkeep = async ({ venue, node, login: { method, payer }, seed, hasMoved }) => {
   if (venue.custody === undefined) return { isDone: true, text: "" };
   const task: SetExitTask = { type: "setExit", seed, address: method.type === "wallet" ? method.address : payer, mayReplace: hasMoved };
-  const done = await sendTask(node, task);
+  const done = await sendTask(node, task, { mayRunLate: true });
   return done.isDone ? done : { isDone: false, text: "Your exit address could not be changed. Check it under Transfers." };
 };
 
@@ -32,7 +32,7 @@ export function ExitAddress({ context }: { readonly context: TransfersContext })
     const address = recipientOf(context, text);
     return await session.withSeed(`Make ${address} your exit address`, (seed) => {
       const task: SetExitTask = { type: "setExit", seed, address, mayReplace: true };
-      return sendTask(node, task);
+      return sendTask(node, task, { mayRunLate: true });
     });
   }
 

@@ -1,10 +1,10 @@
 /** The transfers that are under way, each at its stage, and the list of the latest ones. */
 
 import { useEffect } from "preact/hooks";
-import { sendTask } from "../../../../client/dashboard/customers/chain_tasks.ts";
 import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
 import { wallets } from "../../../../client/dashboard/customers/wallets.ts";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
+import { sendTask } from "../../../../client/dashboard/sending.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
 import { dateText } from "../../../../client/dashboard/words.ts";
 import type { DepositView, WithdrawalView } from "../../client/history.ts";
@@ -138,7 +138,7 @@ function CancelButton({ context: { node, session }, id }: { readonly context: Tr
   const { run, isBusy, outcome } = useAction();
   const cancel = (seed: string) => {
     const task: CancelTask = { type: "cancelWithdrawal", seed, id };
-    return sendTask(node, task);
+    return sendTask(node, task, { mayRunLate: true });
   };
   return (
     <div>

@@ -1,7 +1,7 @@
 /** What the transfers page runs in the site's worker. */
 
 import { feeMoneyOf } from "../../../../client/dashboard/customers/agent_terms.ts";
-import { clientOf, doneOf, readerOf } from "../../../../client/dashboard/customers/signed_task.ts";
+import { clientOf, plainDoneOf, readerOf } from "../../../../client/dashboard/customers/signed_task.ts";
 import type { Node, Tasks } from "../../../../client/dashboard/proof/worker.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import type { AccountId } from "../../../../types/ids.ts";
@@ -69,13 +69,13 @@ const custodyOf = (node: Node, seed: string) => clientOf(node, { type: "seed", s
 
 export const tasks: Tasks = {
   transfers: (task: TransfersTask, node) => read(task, node),
-  withdrawToEvm: (task: WithdrawalTask, node) => doneOf(withdraw(task, node)),
-  cancelWithdrawal: (task: CancelTask, node) => doneOf(cancel(task, node)),
+  withdrawToEvm: (task: WithdrawalTask, node) => plainDoneOf(withdraw(task, node)),
+  cancelWithdrawal: (task: CancelTask, node) => plainDoneOf(cancel(task, node)),
   exit: async ({ account }: ExitTask, node): Promise<Exit> => ({
     ok: true,
     address: await readerOf(node).use(custody).custody.exit({ account }),
   }),
-  setExit: (task: SetExitTask, node) => doneOf(setExit(task, node)),
+  setExit: (task: SetExitTask, node) => plainDoneOf(setExit(task, node)),
 };
 
 async function read({ account }: TransfersTask, node: Node): Promise<Transfers> {

@@ -1,8 +1,9 @@
 /** The withdrawal form. It needs no wallet, since the venue's relayer pays the gas. */
 
 import { useState } from "preact/hooks";
-import { sendTask } from "../../../../client/dashboard/customers/chain_tasks.ts";
 import { useAction } from "../../../../client/dashboard/customers/use_action.tsx";
+import { SendButton, SendingNote } from "../../../../client/dashboard/look/send_button.tsx";
+import { refusalToSend, sendTask } from "../../../../client/dashboard/sending.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
 import { AmountField } from "./amount_field.tsx";
@@ -48,7 +49,7 @@ export function Withdraw({ context }: { readonly context: TransfersContext }) {
 
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    run(withdraw);
+    run(async () => refusalToSend() ?? withdraw());
   };
   return (
     <div class="transfer-form">
@@ -81,9 +82,10 @@ export function Withdraw({ context }: { readonly context: TransfersContext }) {
           <dd>{transfers === undefined ? "–" : moneyOf(asset, transfers.withdrawalFee)}</dd>
         </dl>
         {evm?.isPaused === true && <p class="warn">The contract is paused. A withdrawal is paid only after it has resumed.</p>}
-        <button type="submit" class="main" aria-disabled={isBusy}>
+        <SendButton look="main" isDisabled={isBusy}>
           {isBusy ? "Withdrawing…" : `Withdraw ${asset.symbol}`}
-        </button>
+        </SendButton>
+        <SendingNote />
         {outcome}
       </form>
       <Stages stages={withdrawalStages(terms, times)} />

@@ -47,15 +47,19 @@ export function protectionOf({ triggers }: Health, { market, size, mark }: Posit
     .sort((left, right) => Math.abs(left.triggerPrice - mark) - Math.abs(right.triggerPrice - mark));
 }
 
-/** Sets both triggers for the whole position. An empty price removes one. Of several of a kind, the nearest is replaced. */
+/** Sets both triggers for the whole position. An empty price removes that kind. Of several of a kind, the nearest is replaced and the
+ *  others are cancelled, so that afterwards the position has exactly what the dialog shows. */
 export function protectingOf(
   market: MarketInfo,
   { health, position }: { readonly health: Health; readonly position: Position },
   prices: Readonly<Record<Trigger["kind"], string>>,
 ): readonly Step[] {
   return (["takeProfit", "stop"] as const).flatMap((kind, at): Step[] => {
-    const [old] = protectionOf(health, position, kind);
-    if (prices[kind].trim() === "") return old === undefined ? [] : [{ type: "cancelTrigger", trigger: old }];
+    const all = protectionOf(health, position, kind);
+    const cancels = all.map((trigger): Step => ({ type: "cancelTrigger", trigger }));
+    if (prices[kind].trim() === "") return cancels;
+    const [old] = all;
+    const others = cancels.slice(1);
     const fields = triggerOf(
       market,
       { kind, triggerPrice: prices[kind], followsPosition: true },
@@ -63,9 +67,9 @@ export function protectingOf(
     );
     const trigger = { ...fields, id: freeTriggerIds(health.triggers)[at] as number, persists: true };
     if (old === undefined) return [{ type: "placeTrigger", trigger }];
-    if (old.triggerPrice === fields.triggerPrice && coveredLotsOf(old) >= fields.size) return [];
+    if (old.triggerPrice === fields.triggerPrice && coveredLotsOf(old) >= fields.size) return others;
     const change = { old: placedOfTrigger(old, SUBACCOUNT), next: placedOfTrigger(trigger, SUBACCOUNT), keepsSize: true };
-    return [{ type: "amend", change, account: accountOf(health), newId: trigger.id }];
+    return [...others, { type: "amend", change, account: accountOf(health), newId: trigger.id }];
   });
 }
 

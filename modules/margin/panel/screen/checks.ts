@@ -29,6 +29,16 @@ export function firedTextOf({ markets }: Catalog, own: Own | undefined): string 
   return `Your ${name} has fired, but has not fully filled at ${priceText(market, trigger.limit)} or better. It stays, or you can use Close.`;
 }
 
+/** `stop` closes a position whose liquidation price is `liquidation`, or 0 if it has none. Undefined if the stop fires first. */
+export function lateStopTextOf(
+  market: MarketInfo,
+  stop: Readonly<{ side: string; ticks: number }>,
+  liquidation: number,
+): string | undefined {
+  if (liquidation === 0 || (stop.side === "sell" ? stop.ticks > liquidation : stop.ticks < liquidation)) return undefined;
+  return `You would be liquidated at ${priceText(market, liquidation)}, before this stop fires. Move the stop closer, or add margin.`;
+}
+
 /** The middle of the book, or its only side. */
 export const middleOf = (bid: number | null | undefined, ask: number | null | undefined): number =>
   bid && ask ? Math.round((bid + ask) / 2) : (bid ?? ask ?? 0);

@@ -2,6 +2,8 @@
 
 import { useMemo, useState } from "preact/hooks";
 import { formatPrice } from "../../../../client/catalog.ts";
+import { SendButton, SendingNote } from "../../../../client/dashboard/look/send_button.tsx";
+import { useMaySend } from "../../../../client/dashboard/sending.ts";
 import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import type { Activity } from "../../../markets/panel/activity.tsx";
 import type { Sent, Step } from "../tasks.ts";
@@ -10,7 +12,7 @@ import { questionOf } from "./checks.ts";
 import { type CloseEntry, type CloseOrder, type CloseSetting, closePlanOf, movedTextOf, WHOLE_AT_MARKET } from "./close_plan.ts";
 import { useConfirmation } from "./confirmation.tsx";
 import { Amount, Choice, Dialog, Figures } from "./controls.tsx";
-import { staleTextOf } from "./notice.tsx";
+import { useStaleText } from "./notice.tsx";
 import type { ScreenProps } from "./props.ts";
 import { useSender } from "./send.tsx";
 import { useBook } from "./use_venue.ts";
@@ -37,6 +39,8 @@ function Closing({ screen, activity, close, ...setting }: ClosingProps & { reado
   const { market, position } = setting;
   const sender = useSender(screen);
   const live = useBook(screen.node, market);
+  const stale = useStaleText(screen, [live]);
+  const maySend = useMaySend();
   const { ask, dialog } = useConfirmation();
   const [entry, setEntry] = useState({ ...WHOLE_AT_MARKET, price: formatPrice(market, position.mark) });
   const edit = (change: Partial<CloseEntry>): void => setEntry((known) => ({ ...known, ...change }));
@@ -44,6 +48,7 @@ function Closing({ screen, activity, close, ...setting }: ClosingProps & { reado
   const offered = useMemo(() => new Set<number>(), [entry]);
   if (offer !== undefined) offered.add(offer.price);
   function send(chosen: CloseOrder, moved?: string): void {
+    if (!maySend) return;
     const steps: Step[] = [{ type: "place", order: { ...chosen, id: nextOrderId() } }];
     ask(questionOf(market, steps, position.mark) ?? moved, () => {
       // Work with the same text runs once, so the text must tell this close from one that is still under way.
@@ -74,12 +79,13 @@ function Closing({ screen, activity, close, ...setting }: ClosingProps & { reado
           </Amount>
         )}
         <Figures look="estimate" figures={rows} />
-        <button type="submit" class={offer ? "" : "main"} aria-disabled={order === undefined}>
+        <SendButton look={offer ? "" : "main"} isDisabled={order === undefined}>
           {entry.type} close
-        </button>
-        <p class="warn">{staleTextOf(screen, [live]) ?? warning}</p>
+        </SendButton>
+        <SendingNote />
+        <p class="warn">{stale ?? warning}</p>
         {offer && (
-          <button type="button" class="main" onClick={() => send(offer, movedTextOf(market, offer, offered))}>
+          <button type="button" class="main" aria-disabled={!maySend} onClick={() => send(offer, movedTextOf(market, offer, offered))}>
             Close at {priceText(market, offer.price)}
           </button>
         )}

@@ -1,6 +1,7 @@
 /** LG15: the question before an order that is far from the market. */
 
 import { useState } from "preact/hooks";
+import { SendButton, SendingNote } from "../../../../client/dashboard/look/send_button.tsx";
 import { Dialog } from "./controls.tsx";
 
 /** `ask` sends at once if there is no question. The focus starts on the dialog's way out, so a second Enter sends nothing. */
@@ -20,7 +21,8 @@ export function useConfirmation() {
         <button type="button" class="main" onClick={close}>
           Go back
         </button>
-        <button type="submit">Send anyway</button>
+        <SendButton>Send anyway</SendButton>
+        <SendingNote />
       </form>
     </Dialog>
   );

@@ -2,11 +2,15 @@
 
 import { useState } from "preact/hooks";
 import type { MarketInfo } from "../../../../client/catalog.ts";
+import { SendButton, SendingNote } from "../../../../client/dashboard/look/send_button.tsx";
+import { refusalToSend } from "../../../../client/dashboard/sending.ts";
+import { InputError } from "../../../../client/units.ts";
 import { Status, useActivity } from "../../../markets/panel/activity.tsx";
 import type { Sent, Step } from "../tasks.ts";
 import { questionOf } from "./checks.ts";
 import { useConfirmation } from "./confirmation.tsx";
 import { Amount, Dialog } from "./controls.tsx";
+import { effectsOf } from "./effects.ts";
 import type { Own } from "./own.ts";
 import type { ScreenProps } from "./props.ts";
 import { useSender } from "./send.tsx";
@@ -44,10 +48,17 @@ export function Editing({ screen, own, edit: { title, market, fields, note, refe
   const activity = useActivity();
   const [values, setValues] = useState([fields[0].value, fields[1].value] as readonly [string, string]);
   const { ask, dialog } = useConfirmation();
+  const { changes, warning } = effectsOf(
+    market,
+    stepsSoFar(() => stepsOf(values, own)),
+    own,
+  );
   const send = ({ isConfirmed }: { readonly isConfirmed: boolean }): void =>
     activity.run("Sending…", async () => {
       const steps = stepsOf(values, own);
       if (steps === undefined) return { isDone: false, text: "It has ended meanwhile. Check Order history." };
+      const refusal = refusalToSend();
+      if (refusal !== undefined) return refusal;
       const question = isConfirmed ? undefined : questionOf(market, steps, reference);
       if (question !== undefined) {
         ask(question, () => send({ isConfirmed: true }));
@@ -75,12 +86,29 @@ export function Editing({ screen, own, edit: { title, market, fields, note, refe
           </Amount>
         ))}
         <p class="dim">{note}</p>
-        <button type="submit" class="main" aria-disabled={activity.isBusy}>
+        <ul class="changes" aria-label="Changes">
+          {changes.map((change, at) => (
+            <li key={`${at} ${change}`}>{change}</li>
+          ))}
+        </ul>
+        {warning && <p class="warn">{warning}</p>}
+        <SendButton look="main" isDisabled={activity.isBusy}>
           Confirm
-        </button>
+        </SendButton>
+        <SendingNote />
         <Status done={activity.done} />
       </form>
       {dialog}
     </Dialog>
   );
+}
+
+/** None while the fields are not valid. Confirm then says why. */
+function stepsSoFar(stepsOf: () => readonly Step[] | undefined): readonly Step[] {
+  try {
+    return stepsOf() ?? [];
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return [];
+  }
 }

@@ -13,7 +13,8 @@ import { Status, useActivity } from "../../../markets/panel/activity.tsx";
 import type { FillQuestion } from "../../../markets/panel/tasks.ts";
 import { Choice } from "./controls.tsx";
 import type { TableProps } from "./editing.tsx";
-import { csvOf, type FillClaim, HISTORIES, type History, headsOf, type Page } from "./history_rows.ts";
+import { csvOf, type FillClaim, HISTORIES, type History, headsOf, type Page, withAmendments } from "./history_rows.ts";
+import type { Own } from "./own.ts";
 import { hasMargin } from "./use_venue.ts";
 
 interface PastProps extends Pick<TableProps, "screen" | "own"> {
@@ -68,7 +69,7 @@ export function Past({ screen, own, tab, isSpot }: PastProps) {
   const { value: page, staleSinceMs } = usePolled(path, loadJson(screen.node + path, read), EVERY_MS);
   const isProven = tab === "Fills";
   const heads = headsOf(history);
-  const rows = (page?.entries ?? []).map(({ cells, fill }, at) => [
+  const rows = withAmendments(page?.entries ?? [], own.orders).map(({ cells, fill }, at) => [
     ...heads.map((head, column) => (
       <span key={head} class={cells[column]?.tone}>
         {cells[column]?.shown}
@@ -82,7 +83,7 @@ export function Past({ screen, own, tab, isSpot }: PastProps) {
     setName(chosen);
     setCursors([]);
   };
-  const save = () => exportCsv(history, { url: screen.node + history.pathOf(own), read, name: `${tab} ${name}` });
+  const save = () => exportCsv(history, { url: screen.node + history.pathOf(own), read, name: `${tab} ${name}`, open: own.orders });
   const button = (text: string, onClick: () => void) => (
     <button type="button" onClick={onClick}>
       {text}
@@ -108,12 +109,12 @@ export function Past({ screen, own, tab, isSpot }: PastProps) {
 
 async function exportCsv(
   history: History,
-  source: Readonly<{ url: string; name: string; read: (json: unknown) => ReturnType<History["read"]> }>,
+  source: Readonly<{ url: string; name: string; open: Own["orders"]; read: (json: unknown) => ReturnType<History["read"]> }>,
 ): Promise<Done> {
   const all = await readPages(source.url, source.read, { pagesMax: EXPORT_PAGES_MAX, signal: new AbortController().signal });
   if (all === undefined) return { isDone: false, text: "The node did not send the whole history, so no file was saved." };
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([csvOf(history, all.entries)], { type: "text/csv" }));
+  link.href = URL.createObjectURL(new Blob([csvOf(history, withAmendments(all.entries, source.open))], { type: "text/csv" }));
   link.download = `${source.name.toLowerCase().replaceAll(" ", "-")}.csv`;
   link.click();
   // The download has started by then.

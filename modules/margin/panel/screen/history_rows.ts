@@ -28,6 +28,7 @@ export interface FillClaim extends Readonly<Record<"height" | "index" | "market"
 export interface Row {
   readonly cells: readonly Cell[];
   readonly fill?: FillClaim | undefined;
+  readonly order?: Readonly<Record<"market" | "id" | "placedMs" | "timeMs", number> & { why: string | null }>;
 }
 
 export interface Page<Entry> {
@@ -83,6 +84,7 @@ function pageOf<Entry extends { readonly market: number; readonly timeMs: number
 export const marginPathOf = ({ owner, subaccount }: Pick<Own, "owner" | "subaccount">, name: string): string =>
   `/v1/margin/accounts/${owner}/${subaccount}/${name}?`;
 
+const STATUS_FROM_END = -2;
 const ENDS: Readonly<Record<string, string>> = {
   time: "expired",
   unfilled: "no match",
@@ -96,6 +98,7 @@ const ordersIn = (subaccountOf: (own: Pick<Own, "subaccount">) => number): Histo
   read(json, catalog) {
     const page = orderHistoryRoute.response.read(json);
     return pageOf(page, { entries: page?.orders, catalog }, (order, market) => ({
+      order,
       cells: [
         sideOf(order.side),
         text(order.origin),
@@ -110,6 +113,21 @@ const ordersIn = (subaccountOf: (own: Pick<Own, "subaccount">) => number): Histo
     }));
   },
 });
+
+/** X16: the chain amends an order by cancelling it and placing one with its id, in the same block. */
+export function withAmendments(rows: readonly Row[], open: Own["orders"]): readonly Row[] {
+  const orders = [...open, ...rows.flatMap(({ order }) => order ?? [])];
+  const counts = new Map<string, number>();
+  for (const { market, id, placedMs } of orders)
+    counts.set(`${market} ${id} ${placedMs}`, (counts.get(`${market} ${id} ${placedMs}`) ?? 0) + 1);
+  return rows.map((row) => {
+    if (row.order?.why !== "cancelled") return row;
+    const { market, id, placedMs, timeMs } = row.order;
+    // An order that was placed and cancelled in one block is not its own successor.
+    const hasSuccessor = (counts.get(`${market} ${id} ${timeMs}`) ?? 0) > (placedMs === timeMs ? 1 : 0);
+    return hasSuccessor ? { ...row, cells: row.cells.with(STATUS_FROM_END, text("amended")) } : row;
+  });
+}
 
 const TRIGGERS: History = {
   heads: ["Side", "Type", "Size", "Trigger price", "Limit price", "Status"],

@@ -15,7 +15,7 @@ import type { StoredContract } from "../../client/views.ts";
 import { ratesAt } from "../../wire/fee_tiers.ts";
 import type { Step } from "../tasks.ts";
 import { checkedTriggerOf } from "./changes.ts";
-import { farTextOf, haltOf, middleOf, questionOf } from "./checks.ts";
+import { farTextOf, haltOf, lateStopTextOf, middleOf, questionOf } from "./checks.ts";
 import { holdingOf, type Own, positionOf } from "./own.ts";
 
 /** The fields of the ticket. Those that its type does not show are ignored. */
@@ -69,6 +69,8 @@ export interface Plan extends Pick<Estimate, "rows" | "warning"> {
   /** Undefined if the entry cannot be sent. */
   readonly steps?: readonly Step[] | undefined;
   readonly lots?: number;
+  /** The position's liquidation price after the order, in ticks. */
+  readonly liquidation?: number | undefined;
   /** What the trader must confirm first. */
   readonly question?: string | undefined;
   /** What the subaccount lacks for this order. */
@@ -225,7 +227,12 @@ function withMargin(plan: Plan, entry: Entry, setting: Perpetual): Plan {
     ["Account margin", `${grainsIn(quote, state.health?.initial ?? 0)} → ${cashText(quote, marginAfter)}`],
     ["Liquidation price", liquidation],
   ];
-  if (own === undefined || preview.isCovered || entry.isReduceOnly) return { ...plan, rows };
+  if (own === undefined || preview.isCovered || entry.isReduceOnly)
+    return {
+      ...plan,
+      rows,
+      liquidation: preview.liquidationPrice === undefined ? undefined : parsePrice(market, preview.liquidationPrice),
+    };
   if (own.health !== undefined && state.health === undefined) throw new InputError(`this market needs margin in ${quote.symbol}`);
   const added = (Math.abs(held + sign * preview.lots) - Math.abs(held)) * contract.mark * market.tickValue;
   const { value = 0, initial = 0, equity = 0 } = state.health ?? {};
@@ -257,12 +264,15 @@ function withBracket(plan: Plan, entry: Entry, setting: Perpetual & { readonly o
   // X70: reduce-only triggers end when the position closes or changes sides, so these would end as the order fills.
   if (triggers.length > 0 && opposesPosition(entry, setting))
     throw new InputError("a take profit or a stop loss cannot go with an order against your position; set them after it has filled");
+  const stop = triggers.find(({ kind }) => kind === "stop");
+  const late = stop && lateStopTextOf(market, { side: stop.side, ticks: stop.triggerPrice }, plan.liquidation ?? 0);
   const rows = triggers.map(({ kind, triggerPrice }) => {
+    if (kind === "stop" && late !== undefined) return ["At the stop loss", "Liquidated before"] as const;
     const grains = BigInt((order.side === "buy" ? 1 : -1) * (triggerPrice - ticks)) * BigInt(order.size) * BigInt(market.tickValue);
     return [kind === "stop" ? "At the stop loss" : "At the take profit", signed(cashText(market.quote, grains))] as const;
   });
   const steps = plan.steps && [...plan.steps, ...triggers.map((trigger): Step => ({ type: "placeTrigger", trigger }))];
-  return { ...plan, rows: [...plan.rows, ...rows], steps };
+  return { ...plan, rows: [...plan.rows, ...rows], steps, warning: [plan.warning, late].filter(Boolean).join(" ") || undefined };
 }
 
 /** X70: a trigger reserves no margin, so a lack of it now is only a warning. */
@@ -282,5 +292,7 @@ function stopPlanOf(entry: Entry, setting: Perpetual): Plan {
   ];
   const steps: readonly Step[] = [{ type: "placeTrigger", trigger }];
   const question = farTextOf(market, { side, price: trigger.limit }, { name: "trigger price", ticks: trigger.triggerPrice });
-  return { ...withMargin({ rows, steps, warning: undefined }, entry, setting), question, steps: own?.health && steps };
+  const liquidation = opposesPosition(entry, setting) ? positionOf(own, market.market)?.liquidationPrice : undefined;
+  const warning = lateStopTextOf(market, { side, ticks: trigger.triggerPrice }, liquidation ?? 0);
+  return { ...withMargin({ rows, steps, warning }, entry, setting), question, steps: own?.health && steps };
 }

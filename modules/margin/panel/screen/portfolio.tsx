@@ -16,19 +16,21 @@ import { Choice, type Figure, Figures } from "./controls.tsx";
 import { readPages } from "./history.tsx";
 import { marginPathOf } from "./history_rows.ts";
 import { Holdings } from "./holdings.tsx";
-import { Loading, Notice, staleTextOf } from "./notice.tsx";
-import { type Own, POCKET_NAMES } from "./own.ts";
+import { Loading, Notice, useStaleText } from "./notice.tsx";
+import type { Own } from "./own.ts";
 import { type Profit, profitOf, worthOf } from "./profit.ts";
 import type { Mounted, ScreenProps } from "./props.ts";
 import { useAccounts } from "./use_accounts.ts";
 import { useOwn } from "./use_own.ts";
-import { hasMargin, useVenue } from "./use_venue.ts";
+import { hasMargin, useAnyBook, useVenue } from "./use_venue.ts";
 
 const DAY_MS = 86_400_000;
 const PERIODS_MS = { "24h": DAY_MS, "7d": 7 * DAY_MS, "30d": 30 * DAY_MS } as const;
 type Period = keyof typeof PERIODS_MS;
 const EVERY_MS = 10_000;
 const PAGES_MAX = 25;
+/** The panel Account has the same pockets, in one asset and for one margin account. */
+const TOTAL_NAMES = { margin: "All margin accounts", spot: "All assets in Spot", main: "All assets in the main account" } as const;
 
 export function Portfolio(props: Mounted<ScreenProps>) {
   const catalog = useCatalog(props.catalog ? undefined : props.node) ?? props.catalog;
@@ -46,10 +48,10 @@ function Overview(props: ScreenProps) {
   const { own, isLoggedIn } = trading;
   const accounts = useAccounts(screen.node, hasMargin(screen) && props.subaccount === undefined ? own?.owner : undefined);
   const quote = catalog.traded.find(({ asset }) => asset === own?.health?.asset) ?? first;
+  const stale = useStaleText(screen, [useAnyBook(screen), venue, trading]);
   if (quote === undefined) return <Notice text="No market is open yet." />;
   const worth = own && worthOf(own, quote, { catalog, tickers: venue.tickers }, accounts);
   const pockets = hasMargin(screen) ? (["margin", "spot", "main"] as const) : (["spot", "main"] as const);
-  const stale = staleTextOf(screen, [venue, trading]);
   return (
     <div class={stale === undefined ? "screen portfolio" : "screen portfolio stale"}>
       <Notice text={stale ?? firedTextOf(catalog, own) ?? elsewhereTextOf(catalog, accounts, own)} />
@@ -64,7 +66,7 @@ function Overview(props: ScreenProps) {
               "strong",
               "Spot assets count at their last price",
             ],
-            ...pockets.map((pocket): Figure => [POCKET_NAMES[pocket], worth ? cashText(quote, worth[pocket]) : "–"]),
+            ...pockets.map((pocket): Figure => [TOTAL_NAMES[pocket], worth ? cashText(quote, worth[pocket]) : "–"]),
           ]}
         />
         {worth && worth.unpriced.length > 0 && <p class="dim">Without {worth.unpriced.join(", ")}, for lack of a price.</p>}

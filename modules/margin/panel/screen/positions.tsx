@@ -84,11 +84,12 @@ export function Positions({ screen, own, proofs, contracts, activity, edit }: Po
   return <Table label="Positions" heads={HEADS} rows={rows} keys={positions.map(({ market }) => market)} />;
 }
 
-/** Triggers for less than the position say so, since the rest has no protection. */
+/** The nearest trigger, and the number of the others. Triggers for less than the position say so, since the rest has no protection. */
 function protectionText(market: MarketInfo, health: Health, position: Position, kind: Trigger["kind"]): string {
   const triggers = protectionOf(health, position, kind);
   const isPart = triggers.reduce((sum, each) => sum + coveredLotsOf(each), 0) < Math.abs(position.size);
-  return triggers[0] === undefined ? "–" : `${priceText(market, triggers[0].triggerPrice)}${isPart ? " (part)" : ""}`;
+  const more = triggers.length > 1 ? ` +${triggers.length - 1}` : "";
+  return triggers[0] === undefined ? "–" : `${priceText(market, triggers[0].triggerPrice)}${more}${isPart ? " (part)" : ""}`;
 }
 
 function protecting(market: MarketInfo, health: Health, position: Position): Edit {
@@ -100,7 +101,7 @@ function protecting(market: MarketInfo, health: Health, position: Position): Edi
     title: `TP/SL of ${market.symbol}`,
     market,
     fields: [field("Take profit", "takeProfit"), field("Stop loss", "stop")],
-    note: "Each closes the whole position when the mark reaches its price, at no more than 5% beyond it. An empty field removes it.",
+    note: "Each closes the whole position when the mark reaches its price, at no more than 5% beyond it. An empty field removes it. Those of unfilled orders stay.",
     stepsOf([takeProfit, stop], latest) {
       const now = latest.positions.find((each) => each.market === market.market);
       return now && latest.health && protectingOf(market, { health: latest.health, position: now }, { takeProfit, stop });

@@ -19,7 +19,7 @@ import { Tabs, useRemembered } from "./controls.tsx";
 import { Dock, type Pane } from "./dock.tsx";
 import { Head } from "./head.tsx";
 import { Holdings } from "./holdings.tsx";
-import { Loading, Notice, staleTextOf } from "./notice.tsx";
+import { Loading, Notice, useStaleText } from "./notice.tsx";
 import { type Own, positionOf } from "./own.ts";
 import type { Mounted, ScreenProps } from "./props.ts";
 import { Ticket, useDraft } from "./ticket.tsx";
@@ -62,11 +62,16 @@ function Screen(props: TradingScreenProps) {
   const trading = useOwn(screen, market === undefined ? [] : [market.quote, market.base], venue);
   if (market !== undefined && venue.contracts !== undefined)
     return <Market key={market.market} screen={screen} venue={venue} market={market} trading={trading} />;
-  const [first] = markets;
+  return <NoMarket screen={screen} venue={venue} name={name} />;
+}
+
+function NoMarket({ screen, venue, name }: Pick<MarketProps, "screen" | "venue"> & { readonly name: string }) {
+  const stale = useStaleText(screen, [venue]);
+  const [first] = screen.catalog.markets;
   const missing = name === "" ? "No market is open yet." : "This venue has no such market.";
   return (
     <p role="status" class="panel">
-      {venue.contracts === undefined ? (staleTextOf(screen, [venue]) ?? "Loading…") : missing}{" "}
+      {venue.contracts === undefined ? (stale ?? "Loading…") : missing}{" "}
       {venue.contracts && first && name !== "" && <a href={screen.linkOf(first)}>Open {first.symbol}</a>}
     </p>
   );
@@ -95,8 +100,8 @@ function Market({ screen, venue, market, trading }: MarketProps) {
     show("ticket");
   };
   const count = own?.positions.length ? ` (${own.positions.length})` : "";
-  const stale = staleTextOf(screen, [live, venue, trading]);
-  const ticket = { screen, draft, isLoggedIn, market, contract, own, book: live.book, isStale: stale !== undefined };
+  const stale = useStaleText(screen, [live, venue, trading]);
+  const ticket = { screen, draft, isLoggedIn, market, contract, own, book: live.book };
   return (
     <div class={stale === undefined ? "screen" : "screen stale"} data-pane={pane}>
       <Notice text={stale ?? haltOf(market, contract) ?? firedTextOf(screen.catalog, own) ?? (contract && warningOf(contract))} />

@@ -2,9 +2,9 @@
 
 import { useMemo } from "preact/hooks";
 import type { MarketInfo, TradedAsset } from "../../../../client/catalog.ts";
-import { runTask } from "../../../../client/dashboard/proof/prove.ts";
+import { refusalToSend, sendTask } from "../../../../client/dashboard/sending.ts";
 import type { Done, Session, Signed } from "../../../../client/dashboard/session.ts";
-import { interrupted, useSession } from "../../../../client/dashboard/session.ts";
+import { useSession } from "../../../../client/dashboard/session.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
 import { fundsText } from "../../../../client/dashboard/units.ts";
 import { loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
@@ -35,14 +35,16 @@ export function senderOf(session: Pick<Session, "trade" | "asOwner">, props: Pic
   const { node, subaccount: margined = MARGIN_SUBACCOUNT } = props;
   const signed =
     (subaccount: number, act: Act): Signed<Sent> =>
-    async (key) => {
+    (key) => {
       const task: SignedTask = { type: "signed", key, subaccount, act };
-      const result = await runTask<Sent>(node, task);
-      return "isDone" in result ? result : interrupted(result);
+      return sendTask<Sent>(node, task, { mayRunLate: onlyCancels(act) });
     };
   return {
-    trade({ isContract }, ...groups) {
-      const send = signed(isContract ? margined : 0, { type: "trade", groups });
+    async trade({ isContract }, ...groups) {
+      const act: Act = { type: "trade", groups };
+      const refusal = onlyCancels(act) ? undefined : refusalToSend();
+      if (refusal !== undefined) return refusal;
+      const send = signed(isContract ? margined : 0, act);
       // X10: an agent's order would go to subaccount 1, whatever it names.
       return isContract && margined !== MARGIN_SUBACCOUNT
         ? session.asOwner("Send this order", send)
@@ -50,11 +52,15 @@ export function senderOf(session: Pick<Session, "trade" | "asOwner">, props: Pic
     },
     async move({ from, to, asset, grains }) {
       const what = `${fundsText(asset, grains)} from ${POCKET_NAMES[from]} to ${POCKET_NAMES[to]}`;
-      const done = await session.asOwner(`Move ${what}`, signed(margined, { type: "move", from, to, asset: asset.asset, grains }));
+      const send = signed(margined, { type: "move", from, to, asset: asset.asset, grains });
+      const done = refusalToSend() ?? (await session.asOwner(`Move ${what}`, send));
       return done.isDone ? { isDone: true, text: `Moved ${what}.` } : done;
     },
   };
 }
+
+const onlyCancels = (act: Act): boolean =>
+  act.type === "trade" && act.groups.flat().every(({ type }) => type === "cancel" || type === "cancelAll" || type === "cancelTrigger");
 
 export const useSender = (props: Pick<ScreenProps, "node" | "subaccount">): Sender => senderOf(useSession(), props);
 

@@ -3,6 +3,7 @@
 import { useState } from "preact/hooks";
 import { formatPrice } from "../../../../client/catalog.ts";
 import { Icon } from "../../../../client/dashboard/look/icon.tsx";
+import { refusalToSend, useMaySend } from "../../../../client/dashboard/sending.ts";
 import { useSession } from "../../../../client/dashboard/session.ts";
 import { sizeText } from "../../../../client/dashboard/units.ts";
 import { capitalized, grouped } from "../../../../client/dashboard/words.ts";
@@ -34,8 +35,6 @@ interface TicketProps extends Omit<Setting, "leverage"> {
   readonly screen: Omit<ScreenProps, "linkOf">;
   readonly draft: Draft;
   readonly isLoggedIn: boolean;
-  /** Nothing is sent on stale prices. */
-  readonly isStale: boolean;
   /** Further figures of the order, below its value and fee. */
   readonly moreRows?: (plan: Plan) => readonly Figure[];
 }
@@ -61,17 +60,18 @@ export function useDraft(market: Setting["market"]): Draft {
   return { entry, edit, clear, choosePrice };
 }
 
-export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isStale, moreRows, ...known }: TicketProps) {
+export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, moreRows, ...known }: TicketProps) {
   const { market, contract } = known;
   const session = useSession();
   const sender = useSender(screen);
+  const maySend = useMaySend();
   const activity = useActivity<Sent>();
   const { ask, dialog } = useConfirmation();
   const [chosen, remember] = useRemembered(`leverage-${market.symbol}`);
   const leverageMax = contract === undefined ? 1 : leverageMaxOf(contract);
   const setting = { ...known, leverage: Math.max(1, Math.min(leverageMax, Math.floor(Number(chosen)) || LEVERAGE_DEFAULT)) };
   const plan = planOf(entry, setting, 0);
-  const canSend = plan.steps !== undefined && known.own !== undefined && !isStale && !activity.isBusy;
+  const canSend = plan.steps !== undefined && known.own !== undefined && maySend && !activity.isBusy;
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const { steps } = planOf(entry, setting, nextOrderId());
@@ -84,7 +84,7 @@ export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isSt
     ask(plan.question, () => activity.run("Sending the order…", send));
   };
   const { login } = screen;
-  const logIn = (): void => (login ? activity.run("Logging in…", () => login.run(market)) : session.logIn());
+  const logIn = (): void => (login ? activity.run("Logging in…", async () => refusalToSend() ?? login.run(market)) : session.logIn());
   const fields = { entry, edit, market, contract };
   const names = ["Value", "Taker fee", ...(contract ? ["Account margin", "Liquidation price"] : [])];
   return (
@@ -101,16 +101,16 @@ export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isSt
             {capitalized(entry.side)} {market.isContract ? market.symbol : market.base.symbol}
           </button>
         ) : (
-          <button type="button" class="main login" aria-disabled={activity.isBusy} onClick={logIn}>
+          <button type="button" class="main login" aria-disabled={activity.isBusy || (login !== undefined && !maySend)} onClick={logIn}>
             {login?.text ?? "Log in"}
           </button>
         )}
         <p class="warn" aria-live="polite">
-          {isStale ? "Orders are off until the prices are live again." : plan.warning}
+          {maySend ? plan.warning : "Orders are off until the prices are live again."}
         </p>
       </form>
       <Result {...screen} done={activity.done} />
-      {known.own && !isStale && (
+      {known.own && maySend && (
         <FirstDeposit screen={screen} market={market} side={entry.side} own={known.own} plan={plan} activity={activity} />
       )}
       <Figures
@@ -118,7 +118,7 @@ export function Ticket({ screen, draft: { entry, edit, clear }, isLoggedIn, isSt
         figures={plan.rows.length > 0 ? [...plan.rows, ...(moreRows?.(plan) ?? [])] : names.map((name) => [name, "–"])}
       />
       <Notes {...fields} />
-      {!isStale && dialog}
+      {dialog}
     </section>
   );
 }

@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { formatGrains, parseGrains, type TradedAsset } from "../../../../client/catalog.ts";
+import { SendButton, SendingNote } from "../../../../client/dashboard/look/send_button.tsx";
 import { fundsText } from "../../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { Status, useActivity } from "../../../markets/panel/activity.tsx";
@@ -88,9 +89,10 @@ function TransferForm(props: TransferProps & { readonly asset: TradedAsset }) {
         </button>
       </Amount>
       <Figures look="estimate" figures={[["Available", movable === undefined ? "–" : fundsText(asset, movable)]]} />
-      <button type="submit" class="main" aria-disabled={activity.isBusy}>
+      <SendButton look="main" isDisabled={activity.isBusy}>
         Move
-      </button>
+      </SendButton>
+      <SendingNote />
       <Status done={activity.done} />
     </form>
   );

@@ -1,7 +1,7 @@
 /** Follows what is public: contracts, tickers and a book. */
 
-import { useEffect, useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../client/catalog.ts";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { isSettled, type MarketInfo } from "../../../../client/catalog.ts";
 import { attention } from "../../../../client/dashboard/attention.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
 import { type Load, loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
@@ -10,6 +10,7 @@ import { t } from "../../../../types/schema/index.ts";
 import { bookOf, type ShownBook, type Ticker, tickersOf } from "../../../markets/panel/responses.ts";
 import type { StoredContract } from "../../client/views.ts";
 import { contractsOutput } from "../../wire/query_outputs.ts";
+import { createBlockClock } from "./block_clock.ts";
 import type { ScreenProps } from "./props.ts";
 
 export interface Venue {
@@ -26,6 +27,7 @@ const DEPTH = 100;
 /** An idle chain makes a block each second. */
 const QUIET_MS_MAX = 8_000;
 
+const blockClock = createBlockClock();
 const readContracts = t.object(contractsOutput).read;
 
 /** `path` is the module and its query, such as "margin/queries/contracts". */
@@ -51,26 +53,48 @@ export function useVenue(props: Pick<ScreenProps, "node" | "catalog">): Venue {
 export interface LiveBook {
   readonly book: ShownBook | undefined;
   readonly staleSinceMs: number | undefined;
-  /** Set if the node responds, but has executed no block since this time. */
-  readonly stalledSinceMs: number | undefined;
+  /** The time of the block that the book is from. */
+  readonly blockMs: number | undefined;
+  /** That block is too old for a chain that runs. */
+  readonly isStalled: boolean;
 }
 
-export function useBook(node: string, { market }: MarketInfo): LiveBook {
+/** Without a market it reads nothing. */
+export function useBook(node: string, info: MarketInfo | undefined): LiveBook {
   const { value, staleSinceMs } = usePolled(
-    `${market}`,
-    loadJson(`${node}/v1/markets/${market}/book?depth=${DEPTH}`, bookOf),
+    info && `${info.market}`,
+    loadJson(`${node}/v1/markets/${info?.market}/book?depth=${DEPTH}`, bookOf),
     BOOK_EVERY_MS,
   );
+  const book = value ?? undefined;
+  return { book, staleSinceMs, blockMs: book?.timeMs, isStalled: useStall(book) };
+}
+
+/** For a page that shows no book. It reads one all the same, since a book names the time of its block. */
+export function useAnyBook({ node, catalog }: Pick<ScreenProps, "node" | "catalog">): LiveBook {
+  return useBook(
+    node,
+    catalog.markets.find((each) => !isSettled(each)),
+  );
+}
+
+function useStall(block: Pick<ShownBook, "height" | "timeMs"> | undefined): boolean {
   const isHidden = useStore(attention) === "hidden";
-  const [stall, setStall] = useState<{ readonly height: number; readonly sinceMs: number } | undefined>(undefined);
-  const height = value?.height;
-  const isStalled = stall !== undefined && stall.height === height;
-  // A halted chain pushes nothing, so only a timer can notice it.
+  const height = block?.height;
+  const seenHeight = useRef<number | undefined>(undefined);
+  const leftMs = useMemo(() => {
+    if (block === undefined) return QUIET_MS_MAX;
+    const hasJustArrived = block.height > (seenHeight.current ?? Number.POSITIVE_INFINITY);
+    seenHeight.current = block.height;
+    return QUIET_MS_MAX - blockClock.ageMsOf(block.timeMs, { nowMs: Date.now(), hasJustArrived });
+  }, [height]);
+  if (isHidden) seenHeight.current = undefined;
+  const [stalledHeight, setStalledHeight] = useState<number | undefined>(undefined);
+  // A halted chain pushes nothing, so only a timer can notice it. A hidden page reads nothing, and must first get the time to catch up.
   useEffect(() => {
-    if (height === undefined || isHidden || isStalled) return undefined;
-    const sinceMs = Date.now();
-    const timer = setTimeout(() => setStall({ height, sinceMs }), QUIET_MS_MAX);
+    if (height === undefined || isHidden) return undefined;
+    const timer = setTimeout(() => setStalledHeight(height), leftMs);
     return () => clearTimeout(timer);
   }, [height, isHidden]);
-  return { book: value ?? undefined, staleSinceMs, stalledSinceMs: isStalled && staleSinceMs === undefined ? stall.sinceMs : undefined };
+  return height !== undefined && (leftMs <= 0 || stalledHeight === height);
 }
