@@ -17,7 +17,7 @@ import type { AccountId, ChainId } from "../types/ids.ts";
 import { meantHint } from "../types/near.ts";
 import { hostClusters } from "./clusters/hosted.ts";
 import type { CustodyAccess } from "./control/banner.ts";
-import { claimDirectory, removeDirectory, testnetDirectoryOf } from "./control/directories.ts";
+import { claimDirectory, randomNameOf, removeDirectory, testnetDirectoryOf } from "./control/directories.ts";
 import type { HostedTestnet, StartedTestnet } from "./control/hosted_testnet.ts";
 import type { LiveStatus } from "./control/status.ts";
 import { type HostPlan, hostPlanOf, upOptionsOf } from "./control/up_options.ts";
@@ -83,7 +83,8 @@ export interface TestnetAccount extends Account {
 }
 
 export interface ActiveFault {
-  /** Ends this fault alone. A killed validator is restarted. Does nothing for a fault that took only a moment, such as a reset. */
+  /** Ends this fault alone. A killed validator is restarted. Does nothing for a fault that took only a moment, such as a reset,
+   *  or that another command has ended or replaced. */
   end(): Promise<void>;
 }
 
@@ -132,8 +133,6 @@ export interface Testnet extends TestnetCluster, AsyncDisposable {
   stop(): Promise<void>;
 }
 
-let started = 0;
-
 /** Resolves when blocks are final and transactions can be sealed. Throws CommandFailure, and then leaves nothing behind (TN25). */
 export async function startEmbedded(options: EmbeddedOptions, modules: readonly TestnetModule[]): Promise<Testnet> {
   const plan = embeddedPlanOf(options, modules);
@@ -175,20 +174,21 @@ function clusterOf(hosted: HostedTestnet, { access, files }: StartedTestnet, pla
   };
 }
 
-function controlsOf({ testnet: { perform } }: HostedTestnet, { validators }: HostPlan) {
+function controlsOf({ testnet: { perform, isCurrent } }: HostedTestnet, { validators }: HostPlan) {
   const status = async (): Promise<LiveStatus> => (await perform({ type: "status" })) as LiveStatus;
   const act = (type: "kill" | "pause" | "resume" | "restart") => async (validator: number) => {
     await perform({ type: "process", act: type, validator });
   };
   async function inject(fault: FaultInput): Promise<ActiveFault> {
     const command = liveCommandOf(fault, validators);
-    await perform(command);
+    const injection = Symbol(fault.type);
+    await perform(command, injection);
     let end = endOf(command);
     return {
       async end() {
         const ending = end;
         end = undefined;
-        if (ending !== undefined) await perform(ending);
+        if (ending !== undefined && isCurrent(injection)) await perform(ending);
       },
     };
   }
@@ -218,7 +218,7 @@ function controlsOf({ testnet: { perform } }: HostedTestnet, { validators }: Hos
 export function embeddedPlanOf({ onProgress: _, ...options }: EmbeddedOptions, modules: readonly TestnetModule[]): HostPlan {
   const table = upOptionsOf(modules);
   const values: Record<string, string | boolean | readonly string[]> = {
-    name: `embedded-${process.pid}-${++started}`,
+    name: randomNameOf("embedded"),
     port: "0",
     load: "0",
   };

@@ -2,6 +2,7 @@
 
 import { toHex } from "../../types/bytes.ts";
 import type { Call, History } from "./history.ts";
+import { containerOf } from "./plain_data.ts";
 
 /** The keys of a line that depend on the workload, as EDN. Those that are undefined are left out. */
 export type FieldsOf = (call: Call, edge: "invoked" | "ended") => Readonly<Record<string, string | number | undefined>>;
@@ -9,7 +10,6 @@ export type FieldsOf = (call: Call, edge: "invoked" | "ended") => Readonly<Recor
 /** A text that can follow the colon of a keyword. */
 export const KEYWORD = /^[A-Za-z][\w.-]{0,63}$/;
 
-const DEPTH_MAX = 32;
 const TYPES = { ok: ":ok", failed: ":fail", unknown: ":info" } as const;
 
 /** One map on each line. Jepsen's processes end with a call of unknown outcome, so the client then goes on as a new process. */
@@ -36,22 +36,38 @@ const plainFieldsOf: FieldsOf = ({ input, outcome, output, error }, edge) => {
   return outcome === "ok" ? { value: ednOf(output) } : { value: ednOf(input), error: ednOf(error) };
 };
 
-/** Throws TypeError unless the value is plain data. EDN has one word for null and undefined, so `absent` can tell them apart. */
-export function ednOf(value: unknown, absent = "nil", depth = 0): string {
-  if (value === undefined) return absent;
-  if (value === null) return "nil";
+/** Throws TypeError unless the value is plain data. A set whose members are equal in EDN, such as 1 and 1n, is written as a vector, since
+ *  readers refuse duplicates. A map with such keys is written as a vector of pairs. */
+export const ednOf = (value: unknown): string => write(value, "file", 0);
+
+/** A text that differs for different plain data. Unlike EDN, it tells null from undefined. Throws TypeError for other values. */
+export const stateKeyOf = (value: unknown): string => write(value, "stateKey", 0);
+
+/** "equality" gives one text for all values that are equal to a reader of EDN. */
+type Purpose = "file" | "stateKey" | "equality";
+
+function write(value: unknown, purpose: Purpose, depth: number): string {
+  if (value === undefined && purpose === "stateKey") return "undefined";
+  if (value === undefined || value === null) return "nil";
   if (typeof value === "string") return JSON.stringify(value);
-  if (typeof value === "bigint") return `${value}N`;
+  if (typeof value === "bigint") return purpose === "equality" ? `${value}` : `${value}N`;
   if (typeof value === "boolean" || Number.isFinite(value)) return `${value as boolean | number}`;
   if (typeof value === "number") return Number.isNaN(value) ? "##NaN" : value > 0 ? "##Inf" : "##-Inf";
-  if (value instanceof Uint8Array) return `"0x${toHex(value)}"`;
-  if (depth === DEPTH_MAX) throw new TypeError(`it contains itself, or is nested more than ${DEPTH_MAX} deep`);
-  const inner = (each: unknown): string => ednOf(each, absent, depth + 1);
-  if (Array.isArray(value)) return `[${Array.from(value, inner).join(" ")}]`;
-  if (value instanceof Set) return `#{${Array.from(value, inner).join(" ")}}`;
-  if (value instanceof Map) return `{${Array.from(value, (pair: readonly unknown[]) => pair.map(inner).join(" ")).join(", ")}}`;
-  if (typeof value !== "object" || ![Object.prototype, null].includes(Object.getPrototypeOf(value)))
-    throw new TypeError(`it has ${typeof value === "object" ? "an instance of a class" : `a ${typeof value}`}, which is not plain data`);
-  const pairs = Object.entries(value).map(([key, each]) => `${KEYWORD.test(key) ? `:${key}` : JSON.stringify(key)} ${inner(each)}`);
-  return `{${pairs.join(", ")}}`;
+  const container = containerOf(value, depth);
+  if (container.type === "bytes") return `"0x${toHex(container.bytes)}"`;
+  const inner = (each: unknown): string => write(each, purpose, depth + 1);
+  const ordered = (texts: readonly string[]): readonly string[] => (purpose === "equality" ? texts.toSorted() : texts);
+  if (container.type === "object") {
+    const pairs = container.entries.map(([key, each]) => `${KEYWORD.test(key) ? `:${key}` : JSON.stringify(key)} ${inner(each)}`);
+    return `{${ordered(pairs).join(", ")}}`;
+  }
+  const keys = container.type === "map" ? container.entries.map(([key]) => key) : container.members;
+  const texts = keys.map(inner);
+  const areDistinct = (): boolean =>
+    purpose === "stateKey" ||
+    new Set(purpose === "equality" ? texts : keys.map((key) => write(key, "equality", depth + 1))).size === keys.length;
+  if (container.type !== "map")
+    return container.type === "set" && areDistinct() ? `#{${ordered(texts).join(" ")}}` : `[${texts.join(" ")}]`;
+  const pairs = container.entries.map(([, each], at) => `${texts[at]} ${inner(each)}`);
+  return areDistinct() ? `{${ordered(pairs).join(", ")}}` : `[${pairs.map((pair) => `[${pair}]`).join(" ")}]`;
 }

@@ -2,9 +2,10 @@
 
 import { messageOf } from "../../node/command/failure.ts";
 import type { CheckerResult } from "./checker.ts";
-import { ednOf } from "./edn.ts";
+import { stateKeyOf } from "./edn.ts";
 import type { Call, History } from "./history.ts";
 import { nodeUtil } from "./node_util.ts";
+import { copyPlainData } from "./plain_data.ts";
 import { type KeyedState, type Moment, momentsOf, type SearchOptions, search } from "./search.ts";
 
 /** The state after a call, and the output that the call then has. */
@@ -80,7 +81,7 @@ function engineOf(model: Model<unknown>, stepsMax: number): Engine {
   const budget = { steps: stepsMax };
   function keyed(value: unknown): KeyedState {
     try {
-      const key = ednOf(value, "undefined");
+      const key = stateKeyOf(value);
       budget.steps -= 1 + Math.floor(key.length / CHARACTERS_PER_STEP);
       return { key, value };
     } catch (cause) {
@@ -96,12 +97,19 @@ function engineOf(model: Model<unknown>, stepsMax: number): Engine {
     const states: KeyedState[] = [];
     for (const next of alternatives) {
       if (!("state" in Object(next))) throw new TypeError("step must return { state, output }, a list of those, or undefined");
-      if (call.outcome === "ok" && !nodeUtil().isDeepStrictEqual(next.output, call.output)) continue;
+      if (call.outcome === "ok" && !isSameOutput(next.output, call.output)) continue;
       states.push(next.state === state.value ? state : keyed(next.state));
     }
     return states;
   }
   return { first: keyed(model.init()), step, budget };
+}
+
+/** Prototypes do not count, since either value may come from another context. */
+function isSameOutput(expected: unknown, recorded: unknown): boolean {
+  if (Object(expected) !== expected || Object(recorded) !== recorded) return Object.is(expected, recorded);
+  const { isDeepStrictEqual } = nodeUtil();
+  return isDeepStrictEqual(expected, recorded) || isDeepStrictEqual(copyPlainData(expected), copyPlainData(recorded));
 }
 
 /** Leaving a call out could make a read of its value look wrong. So the calls outside the result stay, and only need not take effect.

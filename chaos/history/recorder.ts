@@ -1,8 +1,10 @@
 /** Records the calls of clients. HC1 A call is failed only if its client says so. HC2 The history has a limit. */
 
 import { messageOf } from "../../node/command/failure.ts";
+import { findAssertion } from "./assertion.ts";
 import { ednOf, KEYWORD } from "./edn.ts";
 import type { Call, History } from "./history.ts";
+import { copyPlainData } from "./plain_data.ts";
 
 /** The result of `failed`. */
 export class Failed {
@@ -45,6 +47,8 @@ export interface RecorderOptions {
   readonly deadlineMs: number;
   readonly nowMs: () => number;
   readonly isHealed: () => boolean;
+  /** Gets each assertion that fails inside a call, even after the call's deadline. */
+  readonly onAssertion: (call: Pick<Call, "client" | "name" | "input">, assertion: object) => void;
   readonly limits: { readonly calls: number; readonly characters: number };
 }
 
@@ -57,7 +61,7 @@ type Result = Pick<EndedCall<unknown, unknown>, "outcome" | "output" | "error" |
 
 const unknownFor = (error: string): Result => ({ outcome: "unknown", output: undefined, error: error.slice(0, ERROR_LENGTH_MAX) });
 
-export function createRecorder({ signal: given, deadlineMs, nowMs, isHealed, limits }: RecorderOptions): Recorder {
+export function createRecorder({ signal: given, deadlineMs, nowMs, isHealed, onAssertion, limits }: RecorderOptions): Recorder {
   const full = new AbortController();
   const signal = AbortSignal.any([given, full.signal]);
   const calls: Call[] = [];
@@ -73,12 +77,12 @@ export function createRecorder({ signal: given, deadlineMs, nowMs, isHealed, lim
     } catch (cause) {
       throw new TypeError(`${what} cannot be recorded: ${messageOf(cause)}`, { cause });
     }
-    if (characters <= limits.characters) return { value: structuredClone(value) };
+    if (characters <= limits.characters) return { value: copyPlainData(value) };
     full.abort();
     return undefined;
   }
 
-  async function resultOf(client: number, act: Act<unknown>): Promise<Result> {
+  async function resultOf(call: Pick<Call, "client" | "name" | "input">, act: Act<unknown>): Promise<Result> {
     const { promise, resolve } = Promise.withResolvers<Result>();
     const givenUp = new AbortController();
     const giveUp = (error: string): void => {
@@ -86,7 +90,7 @@ export function createRecorder({ signal: given, deadlineMs, nowMs, isHealed, lim
       givenUp.abort();
     };
     const timer = setTimeout(giveUp, deadlineMs, "deadline");
-    open.set(client, giveUp);
+    open.set(call.client, giveUp);
     (async () => act(givenUp.signal))().then(
       (output) =>
         resolve(
@@ -94,7 +98,11 @@ export function createRecorder({ signal: given, deadlineMs, nowMs, isHealed, lim
             ? { ...unknownFor(output.reason), outcome: "failed", output: output.output }
             : { outcome: "ok", output, error: undefined },
         ),
-      (thrown: unknown) => resolve({ ...unknownFor(reasonOf(thrown)), thrown }),
+      (thrown: unknown) => {
+        const assertion = findAssertion(thrown);
+        if (assertion !== undefined) onAssertion(call, assertion);
+        resolve({ ...unknownFor(reasonOf(thrown)), thrown });
+      },
     );
     return promise.finally(() => clearTimeout(timer));
   }
@@ -107,7 +115,7 @@ export function createRecorder({ signal: given, deadlineMs, nowMs, isHealed, lim
     const kept = keep(input, `the input of "${name}"`);
     signal.throwIfAborted();
     const begun = { client, name, input: kept?.value, invoked: events++, invokedMs: nowMs(), isAfterHeal: isHealed() };
-    const { thrown, ...result } = await resultOf(client, act);
+    const { thrown, ...result } = await resultOf(begun, act);
     open.delete(client);
     const at = calls.push({ ...begun, ...unknownFor("unrecorded"), ended: events++, endedMs: nowMs() }) - 1;
     characters += result.error?.length ?? 0;

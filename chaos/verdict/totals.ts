@@ -16,14 +16,17 @@ export function addUp(left: Parts, right: Parts): Parts {
   return { checks: mergeChecks([...left.checks, ...right.checks]), faults };
 }
 
-/** VD2: for two seeds of one written scenario. A fault or a check is tested if one of them has tested it. */
+/** VD2: for two seeds of one written scenario. A fault or a check is tested if one of them has tested it. The strategies of a
+ *  list share a path, and differ in `fault`. */
 export function addUpWritten(left: Parts, right: Parts): Parts {
   const all = [...left.checks, ...right.checks];
   const held = new Set(all.filter(({ outcome }) => outcome === "held").map(({ name }) => name));
   const checks = mergeChecks(all.filter(({ name, outcome }) => outcome !== "unchecked" || !held.has(name)));
-  const faults = [...Map.groupBy([...left.faults, ...right.faults], ({ path }) => path).values()].map((same): FaultEffects => {
-    const tested = same.find(({ count, detail }) => count > 0 && detail === undefined);
-    return { ...(tested ?? (same[0] as FaultEffects)), count: same.reduce((sum, { count }) => sum + count, 0) };
-  });
+  const faults = [...Map.groupBy([...left.faults, ...right.faults], ({ path, fault }) => `${path} ${fault}`).values()].map(
+    (same): FaultEffects => {
+      const tested = same.find(({ count, detail }) => count > 0 && detail === undefined);
+      return { ...(tested ?? (same[0] as FaultEffects)), count: same.reduce((sum, { count }) => sum + count, 0) };
+    },
+  );
   return { checks, faults };
 }

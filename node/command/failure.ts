@@ -32,18 +32,22 @@ export const usageFailure = (message: string): CommandFailure => new CommandFail
 export function failureOf(error: unknown): CommandFailure {
   if (error instanceof CommandFailure) return error;
   if (error instanceof MissingModulesError) return new CommandFailure("usage", error.message, { cause: error });
-  const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  const text = isError(error) ? (error.stack ?? error.message) : String(error);
   return new CommandFailure("crash", `the program itself failed: ${text}`, { cause: error });
 }
 
+/** Also true for an error of another context. Under Jest, all errors of the runtime are such. */
+export const isError = (value: unknown): value is Error =>
+  value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
+
 /** A short text for any thrown value. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }
 
 /** The `code` that the runtime puts on system errors ("ENOENT", "EADDRINUSE"); undefined on anything else. */
 export function systemCodeOf(error: unknown): string | undefined {
-  if (!(error instanceof Error) || !("code" in error)) return undefined;
+  if (!isError(error) || !("code" in error)) return undefined;
   return typeof error.code === "string" ? error.code : undefined;
 }
 

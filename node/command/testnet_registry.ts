@@ -71,7 +71,7 @@ export async function isNodeAt(port: number): Promise<boolean> {
     const response = await fetch(`${loopbackUrl(port)}/v1/status`, { signal: AbortSignal.timeout(PROBE_DEADLINE_MS), redirect: "error" });
     return (response.status === 503 ? "error" : "finalHeight") in Object(await response.json());
   } catch (error) {
-    return error instanceof Error && error.name === "TimeoutError";
+    return Object(error).name === "TimeoutError";
   }
 }
 

@@ -5,7 +5,7 @@ import module from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
-import { messageOf } from "../command/failure.ts";
+import { isError, messageOf } from "../command/failure.ts";
 import { moduleFile } from "../command/module_file.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../command/paths.ts";
 
@@ -22,21 +22,30 @@ export function isFile(path: string): boolean {
  *  does the same for a checkout. */
 export async function importFile(url: string): Promise<Readonly<Record<string, unknown>>> {
   if (OWN_RUNTIME === "deno") return import(url);
-  const hooks = module.registerHooks({
-    resolve(specifier, context, next) {
-      if (specifier !== "sealstone/engine") return next(specifier, context);
-      return next(pathToFileURL(join(PROJECT_ROOT, moduleFile("scripts/entries/engine.ts"))).href, context);
-    },
-  });
+  const hooks = redirectEngine();
   try {
     return await import(url);
   } finally {
-    hooks.deregister();
+    hooks?.deregister();
+  }
+}
+
+function redirectEngine(): module.ModuleHooks | undefined {
+  try {
+    return module.registerHooks({
+      resolve(specifier, context, next) {
+        if (specifier !== "sealstone/engine") return next(specifier, context);
+        return next(pathToFileURL(join(PROJECT_ROOT, moduleFile("scripts/entries/engine.ts"))).href, context);
+      },
+    });
+  } catch {
+    // Jest has a loader of its own, and refuses hooks. It finds the installed package.
+    return undefined;
   }
 }
 
 export function describeLoadError(error: unknown): string {
-  if (!(error instanceof Error) || error.name === "DeclarationError") return messageOf(error);
+  if (!isError(error) || error.name === "DeclarationError") return messageOf(error);
   return `it does not load:\n${describeThrown(error)}`;
 }
 

@@ -1,7 +1,5 @@
 /** Runs one scenario on the chosen driver, and returns its JSON result and its record for the report. */
 
-import { randomBytes } from "node:crypto";
-import process from "node:process";
 import type { Anomaly } from "../../chaos/history/checker.ts";
 import type { History } from "../../chaos/history/history.ts";
 import type { LoadedChoice } from "../../chaos/modules/choice.ts";
@@ -20,6 +18,7 @@ import { createSimulatedRecorder } from "../../simulator/simulated_recorder.ts";
 import { createClusterGroups } from "../../testnet/clusters/group.ts";
 import { labelled, splitOutput } from "../../testnet/clusters/output.ts";
 import { gravestFirst } from "../../testnet/control/conclusion.ts";
+import { randomNameOf } from "../../testnet/control/directories.ts";
 import type { LiveStatus } from "../../testnet/control/status.ts";
 import { runOnHosts } from "../../testnet/kernel/run.ts";
 import { IPV6_VARIABLE, usesIpv6 } from "../../testnet/network/loopback.ts";
@@ -73,8 +72,7 @@ export interface CaseRun {
 }
 
 export async function runCase(each: Case, options: ChaosRunOptions, given: CaseContext): Promise<CaseRun> {
-  // Process ids repeat in containers, and one program may run several scenarios at once.
-  const context = { ...given, testnetName: `chaos-${process.pid}-${randomBytes(2).toString("hex")}` };
+  const context = { ...given, testnetName: randomNameOf("chaos") };
   const tally = createTally();
   if (each.type === "story") return runCluster(each, options, { ...context, tally });
   if (options.driver === "simulated" || !each.plan.ok) return simulate(each, options, tally);

@@ -22,11 +22,13 @@ const WORKERD = '"$HOME"/.cache/sealstone-workerd';
 const PEERS_HOME = '"$HOME"/.cache/sealstone-peers';
 const PYTHON = '"$HOME"/.cache/sealstone-python';
 const NKTKAS = '"$HOME"/.cache/sealstone-nktkas';
+const RUNNERS = '"$HOME"/.cache/sealstone-runners';
 const UV = `${PYTHON}/uvtool/bin/uv`;
 
 const WORKERD_VERSION = "1.20261117.1";
 const BOTS = "hyperliquid-python-sdk==0.24.0 ccxt==4.5.98 freqtrade==2026.9";
 const NKTKAS_PACKAGES = "@nktkas/hyperliquid@0.33.3 ts-json-schema-generator@2.4.0 ajv@8.21.0";
+const RUNNER_PACKAGES = "jest@30.5.2 vitest@5.1.2";
 const NAUTILUS = "nautilus_trader==2.0.0rc6";
 
 export const INSTALLERS: readonly Installer[] = [
@@ -89,6 +91,8 @@ export const INSTALLERS: readonly Installer[] = [
     words: ["@nktkas/hyperliquid is"],
     ...noted(NKTKAS, NKTKAS_PACKAGES, [npmInstall(NKTKAS, NKTKAS_PACKAGES)]),
   },
+  // The test runners under which `runScenario` and `startTestnet` must work.
+  { name: "Jest and Vitest", words: ["Jest is", "Vitest is"], ...noted(RUNNERS, RUNNER_PACKAGES, [npmInstall(RUNNERS, RUNNER_PACKAGES)]) },
   { name: "Rust's target", words: ["cargo with"], install: 'PATH="$PATH:$HOME/.cargo/bin" rustup target add wasm32-unknown-unknown' },
   debian("g++ libquickfix-dev", "QuickFIX is", "[ -d /usr/include/quickfix ] && command -v g++"),
   // Only its programs are needed: tests and pages start their own server, on a socket in a temporary folder.

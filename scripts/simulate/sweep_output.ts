@@ -150,7 +150,7 @@ function describeBriefly(scenario: Scenario): string {
   const clusters = clustersOf(scenario);
   const sumOf = (of: (cluster: Scenario) => readonly unknown[] | undefined): number =>
     clusters.reduce((sum, cluster) => sum + (of(cluster)?.length ?? 0), 0);
-  const byzantine = sumOf((each) => each.byzantine);
+  const byzantine = sumOf((each) => [...new Set(each.byzantine.map(({ validator }) => validator))]);
   const builders = sumOf((each) => each.builders);
   const faults = sumOf((each) => each.faults) + sumOf((each) => each.signers?.faults);
   const validators = sumOf((each) => each.weights);

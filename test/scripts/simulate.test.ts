@@ -45,7 +45,8 @@ t.test("simulate: a scenario that fails before one that passes, both run with ea
   const passing = join(folder, "passing.yaml");
   writeFileSync(passing, "version: 1\nphases: { faultsMs: 200ms }\n");
   const file = join(folder, "calm_break.yaml");
-  const byzantineValidators = "[{ validator: 0, strategy: silentLeader, chance: 1 }, { validator: 1, strategy: silentLeader, chance: 1 }]";
+  const byzantineValidators =
+    "[{ validator: 0, strategy: silentLeader, chance: 1 }, { validator: 1, strategy: [silentLeader, doubleVote], chance: 1 }]";
   writeFileSync(
     file,
     `version: 1

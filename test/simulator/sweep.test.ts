@@ -87,3 +87,10 @@ t.test("createProgress: a terminal gets a bar, and a pipe only lines", async (t)
     t.match(text, expected);
   }
 });
+
+t.test("EF1: over several seeds, each strategy of a list still needs an effect of its own", async (t) => {
+  const acting = { ...fired, path: "byzantine[0]", fault: "V3 plays silentLeader" };
+  const unused = { ...idle, path: "byzantine[0]", fault: "V3 plays keptFork" };
+  const { verdict } = sweepOf("a", [held, acting], [held, unused], [held, acting]);
+  t.strictSame([verdict.outcome, verdict.faults], ["inconclusive", [{ ...acting, count: 6 }, unused]]);
+});

@@ -55,7 +55,13 @@ t.test("TN24: options mean what the flags mean, and mistakes are named in the ca
   const more = { application: pathToFileURL("a b.ts"), module: "symbols", parameters: { big: 2n ** 70n, bytes: Uint8Array.of(171) } };
   const moreFlags = { application: resolve("a b.ts"), module: "symbols", parameters: `{"big":"${2n ** 70n}","bytes":"ab"}` };
   t.strictSame(embeddedPlanOf({ ...same, ...more }, modules), hostPlanOf({ ...flags, ...moreFlags }, modules));
-  t.match(embeddedPlanOf({ validators: undefined }, modules), { name: /^embedded-/, port: 0, validators: 4, load: 0, receipts: true });
+  t.match(embeddedPlanOf({ validators: undefined }, modules), {
+    name: /^embedded-[0-9a-f]{10}$/,
+    port: 0,
+    validators: 4,
+    load: 0,
+    receipts: true,
+  });
   t.match(embeddedPlanOf({ receipts: false }, modules), { receipts: false });
   for (const [options, message] of [
     [{ validators: 1.5 }, /^validators must be a whole number from 1 to 64/],

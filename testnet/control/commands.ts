@@ -18,7 +18,7 @@ export const LIVE_LOAD_MAX = 5_000;
 const PROCESS_ACTS = ["stop", "kill", "pause", "resume", "restart", "backup", "wipe", "rollback"] as const;
 export type ProcessAct = (typeof PROCESS_ACTS)[number];
 
-/** Replaces an earlier fault with the same `slot`. Without actions it only ends that fault. */
+/** Replaces an earlier fault with the same `slot`. Without actions it only ends that fault. The slot "A" includes each "A/B". */
 export interface FaultCommand {
   readonly type: "fault";
   readonly slot: string;

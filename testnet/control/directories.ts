@@ -4,6 +4,7 @@
  *  TN9: a process is ended only if its command line names the testnet's directory, since its pid may have been reused. */
 
 import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
@@ -44,6 +45,9 @@ const SOCKET_BYTES_MAX = 100;
 const BEGIN_MS_MAX = 30_000;
 const GONE_MS_MAX = 10_000;
 const LOOK_INTERVAL_MS = 50;
+
+/** A name that no other testnet has. A process id would not do: threads share theirs, and containers repeat them. */
+export const randomNameOf = (prefix: string): string => `${prefix}-${randomBytes(5).toString("hex")}`;
 
 /** TN34: a cluster after the first has the directory NAME.INDEX, which is no testnet's name. Throws CommandFailure "usage" for an invalid
  *  name. */

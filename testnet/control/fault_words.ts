@@ -25,6 +25,8 @@ export function faultCommandOf(
 ): LiveCommand {
   const rest = words.slice(1);
   if (name === "damage") return damageCommandOf(rest, validators);
+  if (name === "disk" && rest.length === 2 && rest[1] === "well")
+    return { type: "fault", slot: `disk ${validatorOf(rest[0] ?? "", validators)}`, label: words.join(" "), actions: [] };
   const [type, given] = name === "clock" || name === "disk" ? presentFormOf(name, rest) : [name, rest];
   const fields = fieldsOf(type, kinds.length === 0 ? given : [...given, `kinds=${kinds}`], validators);
   let command: LiveCommand;
@@ -148,7 +150,6 @@ function presentFormOf(name: "clock" | "disk", words: readonly string[]): readon
     "clock behind 3": ["clockSkew", [validator, `-${amount}`]],
     "clock right 2": ["clockSkew", [validator, "0"]],
     "disk slow 3": ["slowDisk", [validator, `${amount}`]],
-    "disk well 2": ["slowDisk", [validator, "0"]],
     "disk full 2": ["diskFull", [validator]],
   };
   const form = forms[`${name} ${how} ${words.length}`];

@@ -33,7 +33,7 @@ export function createLiveFaults(options: {
   }
 
   function set({ slot, label, actions }: FaultCommand): void {
-    end(slot);
+    for (const each of [...bySlot.keys()]) if (each === slot || each.startsWith(`${slot}/`)) end(each);
     const active = actions.map((action) => ({ id: nextId++, action, slot }));
     for (const { id, action } of ofLinks(active)) network.begin(id, action);
     if (active.length > 0) bySlot.set(slot, { label, active, sinceMs: nowMs() });

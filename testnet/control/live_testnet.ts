@@ -9,7 +9,6 @@ import type { RevisionChoice } from "../../node/command/revision_option.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
-import { allowsSmallDisks } from "../disk/small_disk.ts";
 import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
 import { createGuests } from "../guests/guests.ts";
@@ -18,28 +17,21 @@ import type { GivenParameters } from "../modules/activation.ts";
 import { createMonitor, describeWaiting, type Monitor } from "../monitor/monitor.ts";
 import { createRpcClient } from "../monitor/rpc_client.ts";
 import { prepareDirectory } from "../network/directory.ts";
-import type { ApplicationName, GivenChain, NetworkFiles } from "../network/network_files.ts";
-import { type RegionsChoice, type RegionsTopology, topologyOf } from "../options/regions.ts";
+import type { ApplicationName, NetworkFiles } from "../network/network_files.ts";
+import { type RegionsChoice, topologyOf } from "../options/regions.ts";
 import type { SignaturesChoice } from "../options/signatures_option.ts";
-import {
-  type ChainTiming,
-  type Cluster,
-  type ClusterOptions,
-  createCluster,
-  type ServingBuilder,
-  type ServingValidator,
-} from "../processes/cluster.ts";
+import { type Cluster, type ClusterOptions, createCluster, type ServingBuilder, type ServingValidator } from "../processes/cluster.ts";
 import type { ProcessExit } from "../processes/processes.ts";
 import { runningMs } from "../processes/running_time.ts";
-import type { StateSyncDistances } from "../processes/state_sync_distances.ts";
 import { createConnections } from "../proxy/connections.ts";
-import { resolveCommand } from "../signers/commands.ts";
+import { type ResolvedCommand, resolveCommand } from "../signers/commands.ts";
 import type { SignersChoice } from "../signers/options.ts";
 import { createSigners } from "../signers/signers.ts";
-import type { Watch } from "../trace/watches.ts";
 import { requireState } from "./allowed_acts.ts";
-import { checkCommand, type FaultCommand, LIVE_LOAD_MAX } from "./commands.ts";
+import { type ChaosRun, clusterPartsOf } from "./chaos_run.ts";
+import { checkCommand, LIVE_LOAD_MAX } from "./commands.ts";
 import { concludeTestnet, type Finding } from "./conclusion.ts";
+import { createInjections } from "./injections.ts";
 import { createLiveFaults, outcomeOf } from "./live_faults.ts";
 import { createLiveModules, type LiveModules, type LiveModulesOptions } from "./live_modules.ts";
 import { createObserver, LOOK_INTERVAL_MS } from "./observer.ts";
@@ -72,42 +64,13 @@ export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, Signe
   readonly onLook?: ((status: LiveStatus) => void) | undefined;
 }
 
-export interface ChaosRun extends SignersChoice, Pick<ClusterOptions, "hosts" | "amendGenesis"> {
-  /** The timing of the chain that the testnet creates. */
-  readonly timing: ChainTiming;
-  /** Replaces the testnet's own chain, and has accounts for a scenario's clients. The testnet then sends no load itself. */
-  readonly chain?: GivenChain;
-  /** The current weights by node, if the validator set changes. Undefined means the chain's weights. */
-  readonly presentWeights?: () => readonly number[] | undefined;
-  /** Validators that do not start with the others. */
-  readonly late: readonly number[];
-  /** The triggers that the scenario's faults wait for. If this is absent, validators record no trace events either. */
-  readonly watches?: readonly Watch[];
-  /** For the configuration of every node. */
-  readonly forecastStepMs?: number;
-  /** Shorter distances, so that a short run reaches state sync. */
-  readonly stateSync?: StateSyncDistances;
-  /** Seeds the random decisions of faults. */
-  readonly seed: number;
-  /** Routes the connections between validators through a relay, so that they can be reset or frozen. */
-  readonly breaksConnections?: true;
-  /** The relay delays all connections by these. */
-  readonly distances?: RegionsTopology;
-  /** Makes a network that older releases can join. Returns the checkout that a validator runs from, or undefined for this one. */
-  readonly checkoutOf?: (validator: number) => string | undefined;
-  /** Faults that are active from the start. */
-  readonly begin: readonly FaultCommand[];
-  /** Validators under a permanent fault, which need not have every final block at the end. */
-  readonly exempt?: readonly number[];
-  /** Validators that get a small disk of their own, if the machine allows it. They are never restarted. */
-  readonly smallDisks?: readonly number[];
-}
-
 export interface LiveTestnet {
   /** Resolves when the first block is final and the modules' workload runs. Throws CommandFailure. */
   start(): Promise<LiveStatus>;
-  /** Performs any command but `down`, and returns its response. Throws CommandFailure. */
-  perform(command: unknown): Promise<unknown>;
+  /** Performs any command but `down`, and returns its response. `injection` identifies it for `isCurrent`. Throws CommandFailure. */
+  perform(command: unknown, injection?: symbol): Promise<unknown>;
+  /** TN53: false once another command has ended or replaced that fault. */
+  isCurrent(injection: symbol): boolean;
   /** Available once `start` has resolved. */
   readonly files: NetworkFiles;
   /** Whether clients should use this validator (TN16). */
@@ -140,13 +103,14 @@ const PAYLOAD_BYTES = 512;
 const nowMs = (): number => performance.now();
 
 export function createLiveTestnet(options: LiveOptions): LiveTestnet {
-  const { chaos, validators: count, control, onProcess } = options;
+  const { chaos, validators: count, onProcess } = options;
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
   const builders = chaos?.chain?.builders.length ?? options.builders ?? 0;
   const states = firstStates(count + builders, chaos);
   const ends = new Map<number, ProcessExit>();
   const faults = createLiveFaults({ count: count + builders, seed: chaos?.seed ?? 0, begin: chaos?.begin ?? [], nowMs });
+  const injections = createInjections();
   let load: Load | undefined;
   let loadPerSecond = options.load;
   let networkFiles: NetworkFiles | undefined;
@@ -159,10 +123,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   };
   const signers = createSigners(options.signers ?? chaos?.signers, { ...options, builders, client, states, onTakeover });
   const topology = { validators: count, builders, takesBids: builders > 0, more: signers, route: connections?.route };
-  const processOptions = processOptionsOf(options, directory.path);
-  const cluster: Cluster = createCluster({ directory, ...topology, ...modules.genesis, ...processOptions, onReady, onCrash });
-  const launch = launchOf(options, modules);
-  const guests = createGuests({ directory: directory.path, validators: count, control, client, onProcess, route: guestRoute, ...launch });
+  const cluster: Cluster = createCluster({ ...topology, ...modules.genesis, ...processOptionsOf(options, directory), onReady, onCrash });
+  const guests = createGuests({ ...launchOf(options, modules), directory: directory.path, client, route: guestRoute });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
   const { look, watch, finalHeight, isHealthy } = createObserver(options, { ...observed, signers });
@@ -235,11 +197,15 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     }
   }
 
-  async function perform(value: unknown): Promise<unknown> {
+  async function perform(value: unknown, injection?: symbol): Promise<unknown> {
     const checked = checkCommand(value, count + builders);
     // A command means the node that is active now, not at the last poll.
     if (checked.type === "named" || checked.type === "process") await signers?.look(cluster);
     const command = resolveCommand(checked, { signers, validators: count, states });
+    return injections.track(command, injection, () => performResolved(command));
+  }
+
+  async function performResolved(command: ResolvedCommand): Promise<unknown> {
     switch (command.type) {
       case "status": {
         const status = await look();
@@ -300,12 +266,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   return {
     start,
     perform,
+    isCurrent: injections.isCurrent,
     get files() {
       assert(networkFiles !== undefined, "the testnet has started");
       return networkFiles;
     },
     isHealthy,
-    concludeWorkload: modules.conclude,
     get serving() {
       return cluster.serving();
     },
@@ -324,8 +290,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       const mayLag = (validator: number): boolean => faults.isByzantine(validator) || chaos?.exempt?.includes(validator) === true;
       return concludeTestnet({ cluster, monitor, load, mayLag, untilMs: runningMs() + untilMs - nowMs(), nowMs: runningMs });
     },
-    stopModules: modules.stop,
-    custody: modules.custody,
+    ...workloadOf(modules),
     async stop(beforeRemoval) {
       shutdown.abort();
       void load?.stop(AbortSignal.abort());
@@ -354,11 +319,16 @@ function relayOf({ chaos, regions, validators }: LiveOptions) {
   return { connections, guestRoute: distances && connections?.route };
 }
 
-const launchOf = ({ runtime, applicationFile }: LiveOptions, { genesis }: LiveModules) => ({
+const launchOf = ({ runtime, applicationFile, validators, control, onProcess }: LiveOptions, { genesis }: LiveModules) => ({
+  validators,
+  control,
+  onProcess,
   runtime: runtimeOf(runtime, 0),
   applicationFile,
   launcherArguments: genesis.launcherArguments,
 });
+
+const workloadOf = ({ conclude, stop, custody }: LiveModules) => ({ concludeWorkload: conclude, stopModules: stop, custody });
 
 const weightsOf = (chaos: ChaosRun | undefined): readonly number[] | undefined => chaos?.presentWeights?.() ?? chaos?.chain?.weights;
 
@@ -366,19 +336,10 @@ const weightsOf = (chaos: ChaosRun | undefined): readonly number[] | undefined =
 const firstStates = (nodes: number, chaos: ChaosRun | undefined): ValidatorState[] =>
   Array.from({ length: nodes }, (_, index) => (chaos?.late.includes(index) === true ? "absent" : "starting"));
 
-function clusterPartsOf(
-  { timing, chain, late, watches, checkoutOf, forecastStepMs, stateSync, smallDisks = [] }: ChaosRun,
-  directory: string,
-) {
-  const small = smallDisks.length > 0 && allowsSmallDisks(directory) ? smallDisks : [];
-  const forecast = forecastStepMs === undefined ? {} : { forecastStepMs };
-  const launch = stateSync && { launcherArguments: ["--state-sync", JSON.stringify(stateSync)] };
-  return { timing, chain, late, checkoutOf, ...forecast, smallDisks: small, ...launch, ...(watches === undefined ? {} : { watches }) };
-}
-
-function processOptionsOf(options: LiveOptions, directory: string) {
+function processOptionsOf(options: LiveOptions, directory: ClusterOptions["directory"]) {
   const { runtime, application, applicationFile, parameters, control, signatures, finality, revision, isDevChain, name } = options;
   return {
+    directory,
     runtime,
     application,
     applicationFile,
@@ -393,6 +354,6 @@ function processOptionsOf(options: LiveOptions, directory: string) {
     mixesThreads: options.chaos !== undefined,
     hosts: options.chaos?.hosts,
     ...(options.chaos?.amendGenesis && { amendGenesis: options.chaos.amendGenesis }),
-    ...(options.chaos && clusterPartsOf(options.chaos, directory)),
+    ...(options.chaos && clusterPartsOf(options.chaos, directory.path)),
   };
 }

@@ -4,6 +4,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, rmSync, statfsSync, statSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { systemCodeOf } from "../../node/command/failure.ts";
 import type { CommandLine } from "../../node/command/runtimes.ts";
 import { isInNodeNamespace } from "../kernel/addresses.ts";
 
@@ -58,6 +59,6 @@ function writeUntilFull(file: number, bytes: Uint8Array): void {
   try {
     while (writeSync(file, bytes) === bytes.length);
   } catch (error) {
-    if (!(error instanceof Error && "code" in error && error.code === "ENOSPC")) throw error;
+    if (systemCodeOf(error) !== "ENOSPC") throw error;
   }
 }

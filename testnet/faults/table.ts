@@ -46,10 +46,10 @@ const PROCESS_FAULTS: { readonly [Name in FaultName]: Row<Name> } = {
   bitFlip: damageKind,
   truncate: damageKind,
   rollback: rollbackKind,
-  diskFull: insideKind({ slot: "disk", noEffect: "no write of its validator was refused" }),
+  diskFull: insideKind({ noEffect: "no write of its validator was refused" }),
   diskError: diskErrorKind,
-  slowDisk: insideKind({ slot: "disk", noEffect: "no write of its validator was slowed" }),
-  clockSkew: insideKind({ slot: "clock", noEffect: "no reading of its validator's clock was changed" }),
+  slowDisk: insideKind({ noEffect: "no write of its validator was slowed" }),
+  clockSkew: insideKind({ noEffect: "no reading of its validator's clock was changed" }),
   clockDrift: SIMULATED,
 };
 

@@ -1,6 +1,6 @@
 /** KN1: runs a plan of ordinary chaos with each node on a machine of its own. Clients, checks and verdict stay as they are. */
 
-import type { ChaosRun } from "../control/live_testnet.ts";
+import type { ChaosRun } from "../control/chaos_run.ts";
 import { topologyCommandsOf } from "../scenarios/parts/topology.ts";
 import { type ProcessRunOptions, runProcesses } from "../scenarios/process_run.ts";
 import { type Hosts, type KernelCommand, openHosts } from "./hosts.ts";

@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { readJson } from "../../node/config/json_text.ts";
 import { decodeText, readBytesSync, readTextFileSync } from "../../node/config/text_file.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
@@ -153,7 +153,7 @@ export function attempt<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (cause) {
-    const text = cause instanceof Error ? cause.message : String(cause);
+    const text = messageOf(cause);
     throw new CommandFailure("environment", `directory ${path} cannot be used (${text}); choose another with --data`, { cause });
   }
 }

@@ -8,7 +8,7 @@ import { closeSync, openSync } from "node:fs";
 import { open } from "node:fs/promises";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { CommandFailure, EXIT_CODES, type FailureCode } from "../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES, type FailureCode, systemCodeOf } from "../../node/command/failure.ts";
 import type { CommandLine, RuntimeName } from "../../node/command/runtimes.ts";
 import { readableLine, readableWithStack } from "../control/log_lines.ts";
 import { afterRunning } from "./running_time.ts";
@@ -235,7 +235,7 @@ function signalTo(entry: Running, signal: "SIGTERM" | "SIGKILL" | "SIGSTOP" | "S
     process.kill(pid, signal);
   } catch (error) {
     // It ended a moment ago and its exit is about to be reported; anything else is a real failure.
-    if (!(error instanceof Error && "code" in error && error.code === "ESRCH")) throw error;
+    if (systemCodeOf(error) !== "ESRCH") throw error;
   }
 }
 

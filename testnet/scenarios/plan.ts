@@ -14,7 +14,7 @@ import type { Fault, Scenario, Trigger } from "../../chaos/scenario/manifest.ts"
 import { unfoldFaults } from "../../chaos/scenario/unfold.ts";
 import type { GenesisHooks } from "../../chaos/workload/genesis.ts";
 import { assert } from "../../types/assert.ts";
-import type { ChaosRun } from "../control/live_testnet.ts";
+import type { ChaosRun } from "../control/chaos_run.ts";
 import type { FaultActs } from "../faults/kinds/kind.ts";
 import { planOf } from "../faults/table.ts";
 import { kernelObstacles } from "../kernel/obstacles.ts";

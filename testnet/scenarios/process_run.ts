@@ -189,6 +189,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const onEdge: ScheduleParts["onEdge"] = (planned, edge) => {
     const { action } = planned.fault;
     if (edge === "begin") recovery.begin(performance.now());
+    if (edge === "begin") clients.recorded?.faults.begin();
+    if (edge === "ending") clients.recorded?.faults.end();
     if (edge === "begin" && faultOf(action).store !== undefined && "validator" in action) storesLost.add(action.validator);
     if (edge === "over" || edge === "stays") recovery.end(performance.now());
     if (edge === "begin" || edge === "ending") audit.reportFault(planned, edge === "begin" ? "begin" : "end");
@@ -230,6 +232,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
       broken.abort();
     };
     clients.start();
+    // Byzantine validators have no edges, so the whole phase counts where they are the only fault.
+    if (plan.faults.length === 0 && plan.scenario.byzantine.length > 0) clients.recorded?.faults.begin();
     const watcher = watch(testnet, { recovery, storesLost, onBroken, ...context, ...context.announcer });
     const across = context.across?.run().catch((error: unknown) => [resultOfFailure(error)]);
     const stage = stageOf(testnet, output, signal);

@@ -55,6 +55,7 @@ export function watch(testnet: LiveTestnet, context: WatchContext): Watcher {
     const status = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
     const { finalHeight, canDecide, why, validators } = status;
     recovery.observe(finalHeight, performance.now());
+    clients.recorded?.faults.observe(finalHeight);
     const nowMs = paced(performance.now());
     cut.observe(status, nowMs, clients.storedHeight);
     goOn.observe(

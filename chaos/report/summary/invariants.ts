@@ -121,8 +121,9 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   },
   clientCalls: {
     holds: "The recorded clients had results after the heal, and each kind of call was ok at least once.",
-    broken: "A client threw",
+    broken: "A client threw, or failed an assertion",
   },
+  callsDuringFaults: { holds: "Some calls were ok while a fault was active.", broken: "No call was ok while a fault was active" },
   linearizableWrites: {
     holds: "The writes have one order that fits their results and real time.",
     broken: "The writes are not linearizable",

@@ -105,7 +105,6 @@ t.test("commandOf: former commands and other spellings mean the same", async (t)
     ["half-open 0:3", "halfOpen 0:3"],
     ["slow_disk 1 2s", "slowDisk 1 2s"],
     ["disk 1 slow 2s", "slowDisk 1 2s"],
-    ["disk 1 well", "slowDisk 1 0"],
     ["disk 1 full", "diskFull 1"],
     ["clock 2 ahead 5s", "clockSkew 2 5s"],
     ["clock 2 behind 5s", "clockSkew 2 by=-5s"],

@@ -89,7 +89,7 @@ t.test("CF20, CF21, CF22: under one partition, a planted stale read fails its ch
   t.comment(failure.message);
   const namesOf = (outcome: string) => verdict.checks.flatMap((check) => (check.outcome === outcome ? check.name : []));
   t.same(namesOf("violated"), ["history.planted"]);
-  for (const name of ["history.correct", "clientCalls", "agreement", "outcomes", "conservation"])
+  for (const name of ["history.correct", "clientCalls", "callsDuringFaults", "agreement", "outcomes", "conservation"])
     t.ok(namesOf("held").includes(name), name);
   t.match(failure.message, /^counters FAILED.*invariant history\.planted: No order of .*client 4, .*: peek\(\) → \d+/s);
   t.match(readFileSync(files.report, "utf8"), "The calls that violate history.planted");

@@ -1,18 +1,24 @@
 /** Recorded clients and their checkers, without a cluster. */
 
+import { equal } from "node:assert/strict";
 import { setTimeout as wait } from "node:timers/promises";
+import { runInNewContext } from "node:vm";
 import t from "tap";
 import { checkHistory } from "../../../chaos/history/checker.ts";
+import { ednOf } from "../../../chaos/history/edn.ts";
+import { linearizable } from "../../../chaos/history/linearizable.ts";
 import { failed } from "../../../chaos/history/recorder.ts";
 import { createRecordedClients } from "../../../testnet/scenarios/recorded/clients.ts";
+import { createDuringFaults } from "../../../testnet/scenarios/recorded/during_faults.ts";
 
 const never = () => new Promise(() => undefined);
 
-async function run(clients, { checkers = {}, callDeadlineMs = 60_000, isHealed = () => true, ...options } = {}) {
+async function run(clients, { checkers = {}, callDeadlineMs = 60_000, isHealed = () => true, during, ...options } = {}) {
   const cluster = { urls: [], builderUrls: [], chainId: "", accounts: [], signal: new AbortController().signal };
   const suite = { clients, checkers, pauseMsMax: 0, callDeadlineMs };
   const recorded = createRecordedClients(suite, { cluster, seed: 1, isHealed, settleMsMax: 60_000, ...options });
   recorded.start();
+  await during?.(recorded.faults);
   await recorded.end();
   return recorded.check();
 }
@@ -129,4 +135,116 @@ t.test("HC3: a checker holds only if it says how much it has checked, and some c
     t.match((await checkHistory(calls, { own }, 10)).checks, [{ outcome, ...(detail && { detail }) }]);
   const unknown = calls.map((call) => ({ ...call, outcome: "unknown" }));
   t.match((await checkHistory(unknown, { own: cases[0][0] })).checks, [{ outcome: "unchecked", isRequired: true }]);
+});
+
+t.test("HC1: a failed assertion is a violation, also when it is wrapped or late", async (t) => {
+  const fail = async () => equal(1, 2, "wrong value");
+  const inCall = (act) => async (context) => {
+    await context.call("get", 7, act);
+    await looping(context);
+  };
+  const clients = [
+    inCall(fail),
+    inCall(() => fail().catch((cause) => Promise.reject(new Error("wrapped", { cause })))),
+    inCall(() => Promise.any([closed(), fail()])),
+    inCall((signal) => new Promise((resolve) => signal.addEventListener("abort", resolve)).then(fail)),
+  ];
+  const violated = { outcome: "violated", kind: "safety", detail: /^Client 0 failed an assertion in get\(7\): wrong value/ };
+  for (const client of clients) t.match((await run([client], { callDeadlineMs: 20 })).checks, [violated]);
+  const atEnd = ({ signal }) => wait(1e6, 0, { signal }).catch(fail);
+  t.match((await run([atEnd], { settleMsMax: 1, callDeadlineMs: 1 })).checks, [{ outcome: "violated", detail: /failed an assertion/ }]);
+  const circular = new Error("no assertion");
+  circular.cause = circular;
+  t.match((await run([inCall(() => Promise.reject(circular))])).checks, [{ outcome: "held" }]);
+});
+
+t.test("HC1: plain data of another context is recorded and compared, and its instances are refused", async (t) => {
+  const source = "({ list: [1n], set: new Set([{}]), map: new Map([[1, Uint8Array.of(2)]]) })";
+  const own = () => ({ list: [1n], set: new Set([{}]), map: new Map([[1, Buffer.of(2)]]) });
+  const foreign = () => runInNewContext(source);
+  const cases = [
+    [foreign, own, "held"],
+    [own, foreign, "held"],
+    [foreign, () => ({ ...own(), list: [2n] }), "violated"],
+  ];
+  for (const [act, expected, outcome] of cases) {
+    const model = linearizable({ init: foreign, step: (state) => ({ state, output: expected() }) });
+    const { checks } = await run([({ call }) => call("get", foreign(), act)], { checkers: { model } });
+    t.match(checks, [{ outcome: "held" }, { outcome }]);
+  }
+  t.throws(() => ednOf(runInNewContext("new (class Own {})()")), /an instance of a class/);
+});
+
+t.test("CF14: members and keys that are equal in EDN are written as vectors", async (t) => {
+  const cases = [
+    [new Set([1, 2n]), "#{1 2N}"],
+    [new Set([1, 1n]), "[1 1N]"],
+    [new Set([null, undefined]), "[nil nil]"],
+    [new Set([Uint8Array.of(1), "0x01"]), '["0x01" "0x01"]'],
+    [
+      new Set([
+        { a: 1, b: 2 },
+        { b: 2, a: 1n },
+      ]),
+      "[{:a 1, :b 2} {:b 2, :a 1N}]",
+    ],
+    [new Set([new Set([1, 2]), new Set([2, 1])]), "[#{1 2} #{2 1}]"],
+    [
+      new Map([
+        [[1], 2],
+        [[1], 3],
+      ]),
+      "[[[1] 2] [[1] 3]]",
+    ],
+    [
+      new Map([
+        [[1], 2],
+        [[2], 2],
+      ]),
+      "{[1] 2, [2] 2}",
+    ],
+  ];
+  for (const [value, text] of cases) t.equal(ednOf(value), text);
+});
+
+t.test("CF20: if blocks became final during a fault, a call must have been ok then", async (t) => {
+  async function checkOf({ worksInFault, heights }) {
+    let phase = "before";
+    const hasCalled = Promise.withResolvers();
+    async function client({ call, isRunning }) {
+      while (isRunning()) hasCalled.resolve(await call("get", 1, () => (phase === "fault" && !worksInFault ? closed() : 1)));
+    }
+    async function during(faults) {
+      await hasCalled.promise;
+      await wait(2);
+      phase = "fault";
+      faults.begin();
+      await wait(550);
+      for (const height of heights) faults.observe(height);
+      faults.end();
+      phase = "healed";
+    }
+    const { checks } = await run([client], { isHealed: () => phase === "healed", during });
+    return checks.find(({ name }) => name === "callsDuringFaults");
+  }
+  t.match(await checkOf({ worksInFault: false, heights: [5, 6] }), {
+    outcome: "unchecked",
+    isRequired: true,
+    detail: /no call was ok then.*closed/,
+  });
+  t.equal(await checkOf({ worksInFault: false, heights: [5, 5] }), undefined);
+  t.match(await checkOf({ worksInFault: true, heights: [5, 6] }), { outcome: "held" });
+});
+
+t.test("CF20: blocks that were under way, or follow the fault, are not final during it", async (t) => {
+  let nowMs = 0;
+  const faults = createDuringFaults(
+    () => nowMs,
+    () => false,
+  );
+  faults.begin();
+  for (nowMs of [100, 400, 600]) faults.observe(nowMs);
+  faults.end();
+  for (nowMs of [700, 2_000]) faults.observe(nowMs);
+  t.equal(faults.hasFinalized, false);
 });

@@ -1,12 +1,20 @@
 /** Faults that a validator injects into its own process: those of its disk and of its clock. */
 
+import { faultNamed } from "../../../chaos/faults/index.ts";
 import type { InsideFaultName } from "../in_force.ts";
-import type { FaultKind } from "./kind.ts";
+import type { FaultKind, LiveCommandOf } from "./kind.ts";
 import { lastingCommandOf } from "./lasting.ts";
 
-/** On a running testnet, a fault replaces the validator's earlier one with the same `slot`. `noEffect` is the reason for a count of 0. */
-export const insideKind = (own: { readonly slot: string; readonly noEffect: string }): FaultKind<InsideFaultName> => ({
-  live: (fault, context) => lastingCommandOf(fault, { ...context, slot: `${own.slot} ${fault.validator}` }),
+/** A fault replaces only the validator's earlier one of the same type that meets the same files or operations. */
+const live: LiveCommandOf<InsideFaultName> = (fault, context) => {
+  const scope = fault.type === "diskFull" ? fault.only : fault.type === "diskError" ? fault.operation : undefined;
+  const slot = `${faultNamed(fault.type).layer} ${fault.validator}/${fault.type}${scope === undefined ? "" : ` ${scope}`}`;
+  return lastingCommandOf(fault, { ...context, slot });
+};
+
+/** `noEffect` is the reason for a count of 0. */
+export const insideKind = (own: { readonly noEffect: string }): FaultKind<InsideFaultName> => ({
+  live,
   plan: (action, { slot, label }) => ({
     begin: [{ type: "fault", slot, label, actions: [action] }],
     end: [{ type: "fault", slot, label, actions: [] }],
@@ -16,7 +24,7 @@ export const insideKind = (own: { readonly slot: string; readonly noEffect: stri
 
 /** In a scenario, the validator is started again when the fault ends, as its operator would do (CF23). */
 export const diskErrorKind: FaultKind<"diskError"> = {
-  live: (fault, context) => lastingCommandOf(fault, { ...context, slot: `disk ${fault.validator}` }),
+  live,
   plan: (action, { slot, label }) => ({
     begin: [{ type: "fault", slot, label, actions: [action] }],
     end: [

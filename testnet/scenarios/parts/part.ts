@@ -1,8 +1,8 @@
 /** A part of a scenario, other than its faults, on real processes. Each has a file here and a line in `all.ts`. */
 
 import type { Scenario } from "../../../chaos/scenario/manifest.ts";
+import type { ChaosRun } from "../../control/chaos_run.ts";
 import type { FaultCommand } from "../../control/commands.ts";
-import type { ChaosRun } from "../../control/live_testnet.ts";
 
 export interface ScenarioPart {
   /** What cannot be done, one line each, as `path: why`. */

@@ -5,7 +5,7 @@ import { scenario } from "../../../chaos/scenario/build.ts";
 import type { FinalityChoice } from "../../../node/command/finality_option.ts";
 import type { RevisionChoice } from "../../../node/command/revision_option.ts";
 import { assert } from "../../../types/assert.ts";
-import type { ChaosRun } from "../../control/live_testnet.ts";
+import type { ChaosRun } from "../../control/chaos_run.ts";
 import type { RegionsChoice } from "../../options/regions.ts";
 import { inRegions } from "../in_regions.ts";
 import { type ProcessPlan, planProcesses } from "../plan.ts";

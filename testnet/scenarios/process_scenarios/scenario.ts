@@ -3,7 +3,7 @@
 
 import type { Check, Counted, FaultEffects, Observation } from "../../../chaos/verdict/verdict.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
-import type { ChaosRun } from "../../control/live_testnet.ts";
+import type { ChaosRun } from "../../control/chaos_run.ts";
 import type { LiveStatus } from "../../control/status.ts";
 import type { ModuleReport } from "../../modules/module_testnet.ts";
 import type { NetworkFiles } from "../../network/network_files.ts";

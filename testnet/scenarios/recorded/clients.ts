@@ -1,21 +1,26 @@
 /** CF20 Runs recorded clients beside a scenario's faults, ends them after the heal, and checks their history. */
 
 import { setTimeout as wait } from "node:timers/promises";
+import { stripVTControlCharacters } from "node:util";
+import { findAssertion } from "../../../chaos/history/assertion.ts";
 import { type Anomaly, checkHistory } from "../../../chaos/history/checker.ts";
 import { formatHistory } from "../../../chaos/history/edn.ts";
-import type { History } from "../../../chaos/history/history.ts";
+import { describeValue, type History } from "../../../chaos/history/history.ts";
 import { createRecorder, HISTORY_LIMITS, type RecorderOptions } from "../../../chaos/history/recorder.ts";
 import { createStream } from "../../../chaos/trace/streams.ts";
-import { type Check, checkOf, type FaultEffects } from "../../../chaos/verdict/verdict.ts";
+import { type Check, checkOf, type FaultEffects, type Observation } from "../../../chaos/verdict/verdict.ts";
 import { CommandFailure, escapeControls, messageOf } from "../../../node/command/failure.ts";
 import { pause } from "../../../node/command/pause.ts";
 import { type AfterHeal, createAfterHeal } from "./after_heal.ts";
+import { createDuringFaults, type DuringFaults } from "./during_faults.ts";
 import type { ClientContext, ClientSuite, FundedAccount, ScenarioCluster } from "./suite.ts";
 
 export interface RecordedClients {
   /** Rejects if the suite's `setUp` does, or takes too long. */
   setUp(): Promise<void>;
   start(): void;
+  /** Must be told of the faults and of the final height. */
+  readonly faults: Pick<DuringFaults, "begin" | "end" | "observe">;
   /** Call it after the heal. Resolves when the clients have returned or were given up, with the effects of their own faults. */
   end(): Promise<readonly FaultEffects[]>;
   /** Call it after `end`, once nothing else needs the thread: a search can hold it for seconds. */
@@ -43,21 +48,27 @@ const CALLS_AFTER_HEAL = 4;
 const SET_UP_MS_MAX = 300_000;
 /** The time that clients get to clean up once their signal has aborted. */
 const CLEAN_UP_MS = 2_000;
+const ASSERTION_LENGTH_MAX = 2_000;
 
 export function createRecordedClients(suite: ClientSuite, options: RecordedOptions): RecordedClients {
   const { seed, isHealed, limits = HISTORY_LIMITS } = options;
   const ending = new AbortController();
   let startMs = 0;
+  const nowMs = (): number => performance.now() - startMs;
+  const problems: Problems = { late: [], isFull: false };
+  const faults = createDuringFaults(nowMs, isHealed);
   const recorder = createRecorder({
     signal: AbortSignal.any([options.cluster.signal, ending.signal]),
     deadlineMs: suite.callDeadlineMs,
-    nowMs: () => performance.now() - startMs,
+    nowMs,
     isHealed,
+    onAssertion({ client, name, input }, assertion) {
+      problems.violation ??= failedAssertion(`Client ${client} failed an assertion in ${name}(${describeValue(input)})`, assertion);
+    },
     limits,
   });
   const cluster = { ...options.cluster, signal: recorder.signal };
   const { signal } = cluster;
-  const problems: Problems = { thrown: [], late: [], isFull: false };
   const afterHeal = createAfterHeal();
   const running = new Map<number, Promise<unknown>>();
 
@@ -78,11 +89,15 @@ export function createRecordedClients(suite: ClientSuite, options: RecordedOptio
     try {
       await suite.clients[index]?.({ ...cluster, ...own, isHealed, isRunning, call });
     } catch (error) {
-      if (!signal.aborted) problems.thrown.push(`Client ${index} threw: ${escapeControls(messageOf(error))}`);
+      const assertion = findAssertion(error);
+      if (assertion !== undefined) problems.violation ??= failedAssertion(`Client ${index} failed an assertion`, assertion);
+      else if (!signal.aborted)
+        problems.violation ??= { kind: "crash", detail: `Client ${index} threw: ${escapeControls(messageOf(error))}` };
     }
   }
 
   return {
+    faults,
     async setUp() {
       const isDone = await isDoneWithin((async () => suite.setUp?.(cluster))(), SET_UP_MS_MAX, signal);
       if (!isDone && !signal.aborted) throw new CommandFailure("environment", `setUp did not end within ${SET_UP_MS_MAX / 1_000} s`);
@@ -106,19 +121,25 @@ export function createRecordedClients(suite: ClientSuite, options: RecordedOptio
       await isDoneWithin(all, CLEAN_UP_MS, options.cluster.signal);
       return suite.countFaults?.() ?? [];
     },
-    async check() {
-      const calls = recorder.read();
-      // The text comes first, since a checker could change the calls.
-      const text = formatHistory(calls, suite.clients.length, suite.fieldsOf);
-      const own = checkCalls(calls, problems);
-      const { checks, anomalies } = await checkHistory(calls, suite.checkers);
-      return { checks: [own, ...checks], anomalies, calls, text };
-    },
+    check: () => checkAll(recorder.read(), suite, { problems, faults }),
   };
 }
 
+async function checkAll(
+  calls: History,
+  suite: ClientSuite,
+  seen: { readonly problems: Problems; readonly faults: DuringFaults },
+): Promise<CheckedHistory> {
+  // The text comes first, since a checker could change the calls.
+  const text = formatHistory(calls, suite.clients.length, suite.fieldsOf);
+  const own = [checkCalls(calls, seen.problems), ...checkDuringFaults(calls, seen.faults)];
+  const { checks, anomalies } = await checkHistory(calls, suite.checkers);
+  return { checks: [...own, ...checks], anomalies, calls, text };
+}
+
 interface Problems {
-  readonly thrown: string[];
+  /** The first failed assertion, or throw of a client. */
+  violation?: Observation["violation"];
   /** The clients that had not returned at the end. */
   late: readonly number[];
   missing?: AfterHeal["missing"];
@@ -126,7 +147,7 @@ interface Problems {
 }
 
 /** The checkers say nothing about a kind of call that was never ok, or about calls that were never made. */
-function checkCalls(calls: History, { thrown: [thrown], late, missing, isFull }: Problems): Check {
+function checkCalls(calls: History, { violation, late, missing, isFull }: Problems): Check {
   const never = [...Map.groupBy(calls, ({ name }) => name)].find(([, all]) => all.every(({ outcome }) => outcome !== "ok"));
   const gaps = [
     isFull && "the history reached its limit and ended the clients; make fewer calls, or record smaller values",
@@ -141,8 +162,24 @@ function checkCalls(calls: History, { thrown: [thrown], late, missing, isFull }:
     unit: "calls",
     isRequired: true,
     incomplete: gaps.find((gap) => gap !== false),
-    violation: thrown === undefined ? undefined : { kind: "crash", detail: thrown },
+    violation,
   });
+}
+
+/** It does not apply if the chain stood still during the faults, since no call need then succeed. */
+function checkDuringFaults(calls: History, faults: DuringFaults): readonly Check[] {
+  const met = calls.filter(faults.met);
+  const count = met.filter(({ outcome }) => outcome === "ok").length;
+  if (count === 0 && !faults.hasFinalized) return [];
+  const last = met.at(-1);
+  const why = last === undefined ? "no call was made then" : `no call was ok then; the last error: ${escapeControls(last.error ?? "")}`;
+  const incomplete = count === 0 ? `blocks became final during the faults, but ${why}` : undefined;
+  return [checkOf({ name: "callsDuringFaults", count, unit: "calls that were ok during a fault", incomplete, isRequired: true })];
+}
+
+function failedAssertion(lead: string, assertion: object): Observation["violation"] {
+  const message = stripVTControlCharacters(messageOf(assertion)).trim().slice(0, ASSERTION_LENGTH_MAX);
+  return { kind: "safety", detail: `${lead}: ${escapeControls(message).replaceAll(/\n+/g, "\n    ")}` };
 }
 
 /** False if the time is up or the signal aborts first. It leaves no timer behind. */

@@ -39,7 +39,8 @@ export interface ClientContext extends ScenarioCluster {
   /** Whether all faults have ended. */
   readonly isHealed: () => boolean;
   /** Runs `act` and records it, one call at a time. The outcome is ok if it returns, failed if it returns `failed(reason)`, and unknown if
-   *  it throws or misses its deadline. None of these rejects. Input and output must be plain data. */
+   *  it throws or misses its deadline. None of these rejects, but a failed assertion in `act` is a violation. Input and output must be
+   *  plain data. */
   readonly call: <Input, Output>(name: string, input: Input, act: Act<Output>) => Promise<EndedCall<Input, Output>>;
 }
 
