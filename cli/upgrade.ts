@@ -22,6 +22,7 @@ import { adviceOf, draftPlan, heightOf } from "./upgrade_draft.ts";
 import { describeFile, isSamePlan, type PlanFile, planFileText, readPlanFile, requireTrueNames, writeNewFile } from "./upgrade_files.ts";
 import { planLatest } from "./upgrade_latest.ts";
 import { leftBehindOf, raisesOf, replacementText } from "./upgrade_raises.ts";
+import { fetchReplacedTables, replacedTablesText, requireSafeReplacements } from "./upgrade_replacements.ts";
 import { type SignOptions, signPlan } from "./upgrade_sign.ts";
 import { hintText, planText, trialText, upgradesText } from "./upgrade_text.ts";
 import type { VenuePlanOptions } from "./venue_plan/index.ts";
@@ -117,6 +118,7 @@ async function writePlan(names: readonly string[], options: NodeChoice & PlanOpt
   const [list, modules] = await Promise.all([fetchModules(options), plannableModules(options)]);
   const height = heightOf(options.height, list);
   const plan = await draftPlan({ names, height, modules, list, choice: options });
+  const replaced = await fetchReplacedTables(plan.modules, { list, modules }, options);
   const { toFillIn, examples, notes } = adviceOf(plan.modules, { modules, list });
   // Validators of an earlier release can sign a plan without "names".
   const file = Object.keys(examples).length === 0 ? plan : { ...plan, names: await fetchPlanNames(options, list) };
@@ -133,9 +135,10 @@ async function writePlan(names: readonly string[], options: NodeChoice & PlanOpt
   const declared = levels.flatMap(([name, level]) => (level === null ? [] : `${name} is ${level}`)).join(", ");
   const caution = levels.some(([, level]) => level === "experimental") ? " Do not put money behind an experimental module." : "";
   const maturity = declared === "" ? "" : `Maturity: ${declared}.${caution}\n`;
-  const text = `Wrote ${options.out}: ${versions} from height ${height}.\n${maturity}${next}Each validator signs it with: sealstone upgrade sign`;
+  const tables = replacedTablesText(replaced)?.concat("\n") ?? "";
+  const text = `Wrote ${options.out}: ${versions} from height ${height}.\n${tables}${maturity}${next}Each validator signs it with: sealstone upgrade sign`;
   printResult(
-    { ...plan, planFile: options.out, toFillIn, examples, notes, maturity: Object.fromEntries(levels) },
+    { ...plan, planFile: options.out, toFillIn, examples, notes, replaced, maturity: Object.fromEntries(levels) },
     { json: options.json, text },
   );
 }
@@ -156,6 +159,7 @@ async function submit(files: readonly string[], options: SubmitOptions): Promise
   const account = await readSigner(options);
   const list = await fetchModules(options);
   const { signed, report } = await readProposal(files, list, options);
+  requireSafeReplacements(signed.plan.modules, await plannableModules(options));
   const { signedWeight, neededWeight } = report.signatures;
   const count = report.result === "planQuorum" ? ` They have the weight ${signedWeight} of ${neededWeight} that is needed.` : "";
   if (report.result !== "ok") throw usageFailure(printable(`not submitted: ${report.result}: ${report.advice}${count}`));

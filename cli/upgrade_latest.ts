@@ -12,6 +12,7 @@ import { checkPlan, findObstacle } from "./upgrade_check.ts";
 import { findModule, HEIGHT_DEFAULT, heightOf } from "./upgrade_draft.ts";
 import { planFileText, writeNewFile } from "./upgrade_files.ts";
 import { cautionsOf, findPendingConflict, leftBehindOf, type Modules, type Raise, raisesOf, raisesText } from "./upgrade_raises.ts";
+import { fetchReplacedTables, replacedTablesText } from "./upgrade_replacements.ts";
 import { trialText } from "./upgrade_text.ts";
 
 export interface LatestOptions extends NodeChoice, JsonChoice {
@@ -49,6 +50,7 @@ export async function planLatest(names: readonly string[], chain: Chain, options
     const name = entries[Number(index)]?.name;
     throw usageFailure(`${name} cannot keep its ${path.join(".")} (${mistake.message}); upgrade it first: sealstone upgrade plan ${name}`);
   }
+  const replaced = await fetchReplacedTables(planned, chain, options);
   const head = { name: "latest", sequence: list.nextSequence, height };
   const check = await checkPlan({ plan: { ...head, modules: planned }, signatures: [] }, options);
   const obstacle = findObstacle(check);
@@ -63,12 +65,13 @@ export async function planLatest(names: readonly string[], chain: Chain, options
       : `Wrote ${out}. Each validator signs it with: sealstone upgrade sign`;
   const paragraphs = [
     `From height ${head.height}, with the present parameters:\n${raisesText(raises)}`,
+    replacedTablesText(replaced),
     ...cautions,
     check.trial && trialText(check.trial),
     ending,
   ];
   printResult(
-    { ...plan, isLatest: false, raises, cautions, trial: check.trial, planFile: out ?? null },
+    { ...plan, isLatest: false, raises, replaced, cautions, trial: check.trial, planFile: out ?? null },
     { json, text: paragraphs.filter((each) => each !== undefined).join("\n\n") },
   );
 }

@@ -21,6 +21,7 @@ import { planSigningBytes } from "../types/modules/upgrade_plan.ts";
 import { fetchModules } from "./module.ts";
 import { checkPlan, fetchPlanNames, findObstacle, type PlanCheck } from "./upgrade_check.ts";
 import { describeFile, type PlanFile, readPlanFile, requireTrueNames, signatureFileText, writeNewFile } from "./upgrade_files.ts";
+import { requireSafeReplacements } from "./upgrade_replacements.ts";
 import { planText, trialText } from "./upgrade_text.ts";
 
 export interface SignOptions extends JsonChoice {
@@ -54,6 +55,7 @@ export async function signPlan(path: string, options: SignOptions, modules: read
   if (chain !== undefined && chain.chainId !== file.chainId)
     throw usageFailure(`${path} is a plan for chain ${file.chainId}, and ${nameOf(chain.node)} runs chain ${chain.chainId}`);
   if (chain !== undefined) requireTrueNames(file, chain.names);
+  requireSafeReplacements(file.plan.modules, modules);
   const check =
     chain === undefined ? NO_NODE : await orWithout(options.node, checkPlan({ plan: file.plan, signatures: [] }, chain), NO_NODE);
   const obstacle = findObstacle(check);

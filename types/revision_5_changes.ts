@@ -4,6 +4,16 @@ export const REVISION_5_CHANGES = {
   // The kernel and consensus.
 
   // Validators and upgrades.
+  checkedPages: {
+    revision: 5,
+    modules: ["kernel"],
+    without: "In an application's handler, a table's list ignores a key prefix and unknown options, and returns other rows.",
+  },
+  namedReplacements: {
+    revision: 5,
+    modules: ["kernel"],
+    without: "A plan that earlier tools have signed can empty a table that the new version changes, without a word.",
+  },
 
   // Guards, bridges, settlement and custody.
   spotLimitsAtCost: {

@@ -10,6 +10,7 @@ import { assert } from "../../types/assert.ts";
 import type { VerifyEd25519 } from "../../types/backends.ts";
 import { asciiBytes, concatBytes } from "../../types/bytes.ts";
 import { decodePayload } from "../../types/modules/layout.ts";
+import { findReplacementError } from "../../types/modules/replacement.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { type Changes, changesOf } from "../../types/revisions.ts";
@@ -334,6 +335,9 @@ export class KernelModel {
       const parameters = planned.parameters.length === layout.bytes ? layout.decode(planned.parameters, 0) : undefined;
       if (parameters === undefined) return false;
       const previous = before.find(({ api }) => api.id === planned.id);
+      const { namedReplacements } = changesOf(Math.max(0, ...modules.map(revisionOfEntry)));
+      const isChecked = previous !== undefined && (namedReplacements || this.changes().namedReplacements);
+      if (isChecked && findReplacementError({ previous: previous.api, next: known.state.api }) !== undefined) return false;
       // FF15, RV4: a repeated entry keeps its height.
       const same = isFastFinality(planned) || revisionOfEntry(planned) === previous?.api.version ? previous : undefined;
       const state = this.determinism.stateOf(known);
@@ -360,7 +364,7 @@ export class KernelModel {
       assert(module.handlers.price === undefined, `the auditor does not model the price hook, which ${module.api.name} has`);
       const previous = before.find(({ api }) => api.id === module.api.id);
       const keepsParameters = previous !== undefined && significantOf(previous.planned) === significantOf(module.planned);
-      const migration = { fromVersion: previous?.api.version ?? 0, keepsParameters, previous: previous?.access() ?? {} };
+      const migration = { fromVersion: previous?.api.version ?? 0, keepsParameters, previous: previous?.access(this.changes()) ?? {} };
       if (previous !== module) previous?.releaseReplacedBy(module);
       const isActive = previous === module || this.#hook(module, "activate", () => module.handlers.activate?.(migration));
       return isActive && this.#hook(module, "rebuild", () => module.handlers.rebuild?.());

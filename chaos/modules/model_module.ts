@@ -143,7 +143,7 @@ export class ModelModule {
     const context = {
       ...services,
       api,
-      tables: this.access(),
+      tables: this.access(changes),
       bank: createModelBank({ id: api.id, ledger, calls, onTransfer }),
       emit: byEvent((layout) => (event: Values) => this.#emit(layout, encodeChecked(layout, event, `event ${layout.name}`))),
       emitWords: byEvent((layout) => (words: Uint32Array, at: number) => this.#emit(layout, bytesOfWords(words, at, layout.words))),
@@ -170,8 +170,10 @@ export class ModelModule {
     this.handlers = this.#activation.state.create?.(context as unknown as ModuleContext) ?? {};
   }
 
-  access(): Named<TableReader> {
-    return Object.fromEntries(this.tables.map((table) => [table.api.name, accessTable(table, this.#host.calls, this.#depositsOf(table))]));
+  access(changes: Changes): Named<TableReader> {
+    return Object.fromEntries(
+      this.tables.map((table) => [table.api.name, accessTable(table, this.#host.calls, this.#depositsOf(table), changes)]),
+    );
   }
 
   /** MK7, GW2, GW5, GW9: how the work of a call counts. */

@@ -2,9 +2,12 @@
 
 import type { ObjectTable, Page, PageRequest, WordTable } from "../../ledger/modules/interface.ts";
 import { PAGE_ENTRIES_MAX, PAGE_SKIPS_MAX } from "../../ledger/modules/limits.ts";
+import { pageRequestOf } from "../../ledger/modules/page_request.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import type { Layout, Values } from "../../types/modules/declaration.ts";
+import { prefixTestOf } from "../../types/modules/key_prefix.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import type { Changes } from "../../types/revisions.ts";
 import type { ModelCalls } from "./model_calls.ts";
 import type { Entry, ModelTable } from "./model_table.ts";
 
@@ -29,7 +32,7 @@ export function wordsOfBytes(bytes: Uint8Array): Uint32Array {
 /** Adds and removes entries together with their deposits. */
 export type RowHooks = Pick<ModelTable, "add" | "remove">;
 
-export function accessTable(table: ModelTable, calls: ModelCalls, rows: RowHooks): ObjectTable & WordTable {
+export function accessTable(table: ModelTable, calls: ModelCalls, rows: RowHooks, changes: Changes): ObjectTable & WordTable {
   const { api, recordsPerEntry } = table;
   const keyOf = (key: Values): Uint8Array => encodeChecked(api.key, key, `the key of table ${api.name}`);
   const find = (key: Values): number | undefined => findEntry(table, calls, keyOf(key));
@@ -57,15 +60,16 @@ export function accessTable(table: ModelTable, calls: ModelCalls, rows: RowHooks
       rows.remove(position);
       return true;
     },
-    list(request) {
-      const { limit, from, cursor } = request;
+    list(given) {
+      const request = pageRequestOf(api, given, changes);
+      const { limit, from, prefix, cursor } = request;
       if (!Number.isInteger(limit) || limit < 1 || limit > PAGE_ENTRIES_MAX)
         throw new TypeError(`limit must be from 1 to ${PAGE_ENTRIES_MAX}`);
       if (from !== undefined && !api.ordered) throw new TypeError(`table ${api.name} is not ordered, so list takes no "from"`);
       calls.spend(1);
       if (!api.ordered) return pageBySlot(table, calls, request);
       const start = cursor === undefined ? from && keyOf(from) : fromHex(cursor);
-      return pageByKey(table, calls, { limit, rank: start === undefined ? 0 : table.rankOf(start) });
+      return pageByKey(table, calls, { limit, prefix, rank: start === undefined ? 0 : table.rankOf(start) });
     },
   };
 }
@@ -133,11 +137,15 @@ function readEntry(
   return { key: table.api.key.decode(key, 0) as Values, value: table.api.value.decode(value, 0) as Values };
 }
 
-function pageByKey(table: ModelTable, calls: ModelCalls, { limit, rank }: { readonly limit: number; readonly rank: number }): Page {
-  const entries = table.order
-    .slice(rank, rank + limit)
-    .map((position) => readEntry(table, calls, { position, work: 1 + table.recordsPerEntry }));
-  const next = table.entries[table.order[rank + limit] ?? -1];
+function pageByKey(
+  table: ModelTable,
+  calls: ModelCalls,
+  { limit, prefix = {}, rank }: Pick<PageRequest, "limit" | "prefix"> & { readonly rank: number },
+): Page {
+  const hasPrefix = prefixTestOf(table.api, prefix as Values);
+  const positions = table.order.slice(rank, rank + limit + 1).filter((position) => hasPrefix((table.entries[position] as Entry).key));
+  const entries = positions.slice(0, limit).map((position) => readEntry(table, calls, { position, work: 1 + table.recordsPerEntry }));
+  const next = table.entries[positions[limit] ?? -1];
   return { entries, cursor: next && toHex(next.key) };
 }
 

@@ -162,9 +162,13 @@ export interface TablePage<T extends TableApi = TableApi> {
 export interface TableClient<T extends TableApi = TableApi> {
   /** As one node reports it; undefined if the table has no such key. */
   get(key: Input<T["key"]["fields"]>, options?: ReadOptions): Promise<ReadResult<Values<T["value"]["fields"]> | undefined>>;
-  /** As one node reports it. `count`: 1 to 100; default: 50. */
+  /** As one node reports it. `prefix`, in an ordered table: the values of the key's first fields. `count`: 1 to 100; default: 50. */
   list(
-    page?: { readonly after?: string | undefined; readonly count?: number | undefined },
+    page?: {
+      readonly prefix?: Partial<Input<T["key"]["fields"]>> | undefined;
+      readonly after?: string | undefined;
+      readonly count?: number | undefined;
+    },
     options?: ReadOptions,
   ): Promise<ReadResult<TablePage<T>>>;
   /** Verified against a state root that the validators certified; undefined if the key is proven absent. */

@@ -2,8 +2,18 @@
 
 import type { Height } from "../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
+import { encodedKeyOf, findPrefixError, prefixTestOf } from "../../types/modules/key_prefix.ts";
 import { createLayout } from "../../types/modules/layout.ts";
-import { eventsRouteOf, FILTER_PREFIX, indexedFieldsOf, modulesRoute, queryRouteOf, tableRoutesOf } from "../../types/rpc/module_routes.ts";
+import { meantHint } from "../../types/near.ts";
+import {
+  eventsRouteOf,
+  FILTER_PREFIX,
+  indexedFieldsOf,
+  KEY_PREFIX,
+  modulesRoute,
+  queryRouteOf,
+  tableRoutesOf,
+} from "../../types/rpc/module_routes.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import type { Answer } from "../http.ts";
 import type { NodeLightClient } from "../light_client.ts";
@@ -76,10 +86,18 @@ export function createTableClient(api: ModuleApi, table: TableApi, read: Read): 
     get: async (key, options) =>
       checkInput(table.key, key) ??
       read(options, async ({ call }, signal) => resultOf(await call(routes.get, key, { signal }), ({ value }) => value ?? undefined)),
-    list: (page, options) =>
-      read(options, async ({ call }, signal) =>
-        resultOf(await call(routes.list, page ?? {}, { signal }), ({ entries, next }) => ({ entries, next: next ?? undefined })),
-      ),
+    list: async (page = {}, options) =>
+      checkOptions(table.name, page, ["prefix", "after", "count"]) ??
+      checkPrefix(table, page.prefix) ??
+      read(options, async ({ call }, signal) => {
+        const { prefix = {}, ...rest } = page;
+        const fields = Object.fromEntries(Object.entries(prefix).map(([name, value]) => [KEY_PREFIX + name, value]));
+        const answer = await call(routes.list, { ...rest, ...fields }, { signal });
+        const hasPrefix = prefixTestOf(table, prefix as Values);
+        if (answer.ok && !answer.value.entries.every(({ key }) => hasPrefix(encodedKeyOf(table, key))))
+          return fail("wrongKey", "The node lists entries outside the prefix, as one of release 0.7.0 does. Use another node.");
+        return resultOf(answer, ({ entries, next }) => ({ entries, next: next ?? undefined }));
+      }),
     prove: async (key, options) =>
       checkInput(table.key, key) ??
       read<Exclude<ProofResult<Values | undefined>, Failure>>(options, async ({ call, light }, signal) => {
@@ -89,6 +107,18 @@ export function createTableClient(api: ModuleApi, table: TableApi, read: Read): 
           : unanswered(answer.failure);
       }),
   };
+}
+
+/** A filter that was ignored would return the rows of others. */
+function checkOptions(name: string, given: object, options: readonly string[]): Failure | undefined {
+  const unknown = Object.keys(given).find((option) => !options.includes(option));
+  if (unknown === undefined) return undefined;
+  return fail("badInput", `${name}: there is no option "${unknown}"${meantHint(unknown, options)}. The options are ${options.join(", ")}.`);
+}
+
+function checkPrefix(table: TableApi, prefix: unknown): Failure | undefined {
+  const error = prefix === undefined ? undefined : findPrefixError(table, prefix);
+  return error === undefined ? undefined : fail("badInput", `${table.name}: ${error}`);
 }
 
 export function createQueryMethod(api: ModuleApi, query: QueryApi, read: Read): QueryMethod {
@@ -103,7 +133,7 @@ export function createEventMethod(api: ModuleApi, event: Layout, read: Read): Ev
   const route = eventsRouteOf(api, event);
   return async ({ where = {}, ...page } = {}, options) => {
     const filters = Object.entries(where).filter(([, value]) => value !== undefined);
-    const failure = checkFilters(event, filters);
+    const failure = checkOptions(event.name, page, ["where", "height", "before", "count"]) ?? checkFilters(event, filters);
     if (failure !== undefined) return failure;
     const given = { ...page, ...Object.fromEntries(filters.map(([name, value]) => [FILTER_PREFIX + name, value])) };
     // An empty page must not mean that the node has not written the block yet.

@@ -14,6 +14,7 @@ import {
   type Named,
   type QueryDeclaration,
   type TableDeclaration,
+  type TableFate,
   type Values,
 } from "../../types/modules/declaration.ts";
 import { findMistakes, isRecord } from "../../types/modules/declaration_check.ts";
@@ -24,6 +25,7 @@ import type { InferShape } from "../../types/schema/index.ts";
 import type { BankCodeName, ModuleContext, ObjectBank, ObjectTable, TableReader, ValuesOf } from "./context.ts";
 import type { Liability } from "./funds.ts";
 import { decoded, type Handlers, implement, type Migration, type ModuleState } from "./interface.ts";
+import { findReplacesMistakes, migrateAll } from "./migration.ts";
 
 type Tables = Named<TableDeclaration>;
 type None = Record<never, never>;
@@ -102,6 +104,9 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   readonly maturity?: Maturity;
   /** The version that this one replaces on a running chain. Nodes need it to execute the blocks before the upgrade. */
   readonly previous?: P;
+  /** Each table of `previous` that this version changes or lacks: "migrated" if `activate` copies its rows, "discarded" if they are to
+   *  be deleted. An upgrade that leaves one out is refused. It is no part of the hash. */
+  readonly replaces?: Named<TableFate>;
   /** They are `ordered` unless they say otherwise, so that a client can also prove that a key is absent. */
   readonly tables?: T;
   /** Who pays for the rows of each table. In one that is left out, the sender of a new row locks a deposit until the row is deleted. */
@@ -133,6 +138,7 @@ const KEYS = [
   "version",
   "maturity",
   "previous",
+  "replaces",
   ...SECTIONS,
   "gas",
   "rows",
@@ -171,7 +177,11 @@ export function defineApplication<
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const handlers = { execute, respond, activate, beginBlock, endBlock, invariants, liabilities };
   const tables = mapValues(sections.tables ?? ({} as Tables), (table) => ({ ...table, ordered: table.ordered ?? true }));
-  return { ...defineModule({ ...declaration, tables } as ModuleDeclaration), handlers, previous } as never;
+  const next = defineModule({ ...declaration, tables } as ModuleDeclaration);
+  // UP18: a table that is left out is no mistake here, since a chain may have taken this version already.
+  const untrue = findReplacesMistakes({ ...(previous && { previous }), next }, { hasActivate: activate !== undefined });
+  if (untrue.length > 0) throw new DeclarationError(declaration, untrue);
+  return { ...next, handlers, previous } as never;
 }
 
 /** Recognises an application by its shape, since it may come from another copy of this package. */
@@ -191,6 +201,9 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
     const context = (): HookContext => ({ height: module.block.height, timeMs: module.block.timeMs, tables, bank, emit, work });
     const { execute, respond = {}, activate, beginBlock, endBlock, invariants = {}, liabilities } = handlers;
     const hasHookWork = module.changes.pricedWork && costsIn(api).hookWork !== undefined;
+    const start = (migration: Migration): void => activate?.({ ...context(), ...migration });
+    const migrate = (migration: Migration): void =>
+      module.changes.namedReplacements ? migrateAll(api, migration, start) : start(migration);
     return {
       ...(hasHookWork && { work: { beginBlock: STEP_WORK, endBlock: STEP_WORK } }),
       operations: mapValues(execute, (handler, name) =>
@@ -203,7 +216,7 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
       queries: mapValues(respond, (handler) => contained((input: Values) => handler(input, context()))),
       invariants: mapValues(invariants, (holds) => () => holds(context())),
       funds: { liabilities: () => liabilities && [...liabilities(context())] },
-      ...(activate && { activate: contained((migration: Migration) => activate({ ...context(), ...migration })) }),
+      ...(activate && { activate: contained(migrate) }),
       ...(beginBlock && { beginBlock: contained(() => beginBlock(context())) }),
       ...(endBlock && { endBlock: contained(() => endBlock(context())) }),
     };

@@ -29,6 +29,8 @@ export interface PageRequest<K = Values> {
   readonly limit: number;
   /** Ordered tables only: start at this key, or at the next one above it. */
   readonly from?: K | undefined;
+  /** Ordered tables only: the values of the key's first fields, such as `{ owner }`. Only the entries that have them are listed. */
+  readonly prefix?: Partial<K> | undefined;
   /** The cursor of the previous page. */
   readonly cursor?: string | undefined;
 }

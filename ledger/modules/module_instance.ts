@@ -181,7 +181,12 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
   };
   return {
     api,
-    tables: Object.fromEntries(stores.map((store, number) => [store.api.name, new ModuleTable(store, frame, deposits[number])])),
+    tables: Object.fromEntries(
+      stores.map((store, number) => [
+        store.api.name,
+        new ModuleTable(store, frame, { deposits: deposits[number], changes: state.tree.changes }),
+      ]),
+    ),
     validators: environment.validators,
     bank: createBank(api.id, environment),
     ...emittersOf(api, environment),

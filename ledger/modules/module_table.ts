@@ -2,16 +2,24 @@
 
 import { toHex, tryFromHex } from "../../types/bytes.ts";
 import type { Values } from "../../types/modules/declaration.ts";
+import { prefixTestOf } from "../../types/modules/key_prefix.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import type { Fullness } from "../../types/modules/rows.ts";
+import { type Changes, changesOf, LATEST_REVISION } from "../../types/revisions.ts";
 import type { ObjectTable, Page, PageRequest, TableReader, WordTable } from "./context.ts";
 import type { EntryStore } from "./entry_store.ts";
 import type { Frame } from "./frame.ts";
 import { LayoutWords } from "./layout_words.ts";
 import { PAGE_ENTRIES_MAX, PAGE_SKIPS_MAX } from "./limits.ts";
+import { pageRequestOf } from "./page_request.ts";
 import type { TableDeposits } from "./table_deposits.ts";
 
 type Meter = Pick<Frame, "spend" | "spendToWrite" | "abort" | "halt">;
+
+interface TableOptions {
+  readonly deposits?: TableDeposits | undefined;
+  readonly changes: Pick<Changes, "checkedPages">;
+}
 
 export class ModuleTable implements ObjectTable, WordTable {
   readonly #store: EntryStore;
@@ -20,12 +28,14 @@ export class ModuleTable implements ObjectTable, WordTable {
   readonly #key: LayoutWords;
   readonly #value: LayoutWords;
   readonly #deposits: TableDeposits | undefined;
+  readonly #checksPages: boolean;
 
-  constructor(store: EntryStore, meter: Meter, deposits?: TableDeposits) {
+  constructor(store: EntryStore, meter: Meter, { deposits, changes }: TableOptions) {
     const { name, key, value } = store.api;
     this.#store = store;
     this.#meter = meter;
     this.#deposits = deposits;
+    this.#checksPages = changes.checkedPages;
     this.#records = store.layout.recordsPerEntry;
     this.#key = new LayoutWords(key, `the key of ${name}`);
     this.#value = new LayoutWords(value, `the value of ${name}`);
@@ -59,14 +69,17 @@ export class ModuleTable implements ObjectTable, WordTable {
   }
 
   /** Returns a page of entries, with a cursor unless it is the last one (MK11). */
-  list(request: PageRequest): Page {
+  list(given: PageRequest): Page {
     const store = this.#store;
+    const request = pageRequestOf(store.api, given, { checkedPages: this.#checksPages });
     const { limit } = request;
     if (!Number.isInteger(limit) || limit < 1 || limit > PAGE_ENTRIES_MAX)
       throw new TypeError(`limit: expected a whole number from 1 to ${PAGE_ENTRIES_MAX}`);
     const entries: Page["entries"][number][] = [];
-    let slot = store.api.ordered ? this.#firstInOrder(request) : this.#firstInSlots(request);
-    for (let skips = 0; slot !== 0 && entries.length < limit && skips < PAGE_SKIPS_MAX; slot = this.#after(slot)) {
+    const hasPrefix = request.prefix && prefixTestOf(store.api, request.prefix);
+    const within = (slot: number): number => (slot === 0 || hasPrefix === undefined || hasPrefix(this.#keyBytesAt(slot)) ? slot : 0);
+    let slot = within(store.api.ordered ? this.#firstInOrder(request) : this.#firstInSlots(request));
+    for (let skips = 0; slot !== 0 && entries.length < limit && skips < PAGE_SKIPS_MAX; slot = within(this.#after(slot))) {
       this.#meter.spend(1);
       if (!store.isUsed(slot)) {
         skips++;
@@ -169,6 +182,11 @@ export class ModuleTable implements ObjectTable, WordTable {
     return inner;
   }
 
+  #keyBytesAt(slot: number): Uint8Array {
+    this.#store.readKey(slot, this.#key.words, 0);
+    return this.#key.bytes;
+  }
+
   #valueAt(slot: number): Values {
     this.readValue(slot, this.#value.words, 0);
     return this.#value.decode();
@@ -219,9 +237,9 @@ const UNMETERED: Meter = {
   },
 };
 
-/** The reading methods alone. */
-export function tableReaderOf(store: EntryStore, meter: Meter = UNMETERED): TableReader {
-  const table = new ModuleTable(store, meter);
+/** The reading methods alone. A handler's reads are metered and follow the chain's revision, and a node's own have the latest rules. */
+export function tableReaderOf(store: EntryStore, meter: Meter = UNMETERED, changes = changesOf(LATEST_REVISION)): TableReader {
+  const table = new ModuleTable(store, meter, { changes });
   return {
     get count() {
       return table.count;

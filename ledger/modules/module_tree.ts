@@ -7,6 +7,7 @@ import { revisionOfEntry } from "../../crypto/planned_revision.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { isSameTable } from "../../types/modules/replacement.ts";
 import { type Changes, changesOf } from "../../types/revisions.ts";
 import { Archive, type ArchiveOptions } from "../tables/archive.ts";
 import { HistoryList } from "../tables/merkle_list.ts";
@@ -111,7 +112,7 @@ export class ModuleTree implements Undoable {
   create(api: ModuleApi, settings: ModuleSettings): StoredModule {
     const previous = this.moduleOf(api.id);
     const stores = Object.values(api.tables).map(
-      (table) => previous?.stores.find((store) => shapeOf(store.api) === shapeOf(table)) ?? new EntryStore(table, this.#options),
+      (table) => previous?.stores.find((store) => isSameTable(store.api, table)) ?? new EntryStore(table, this.#options),
     );
     const events = previous?.events ?? new HistoryList(0, this.#options.hashPair);
     const archive = this.#options.hasArchive(api) ? (previous?.archive ?? new Archive(this.#options)) : undefined;
@@ -148,10 +149,4 @@ export function rootsOf(module: StoredModule): readonly Uint8Array[] {
 
 export function tablesOf({ stores, archive }: StoredModule): readonly ListedTable[] {
   return [...stores.map(({ table }) => table), ...(archive === undefined ? [] : [archive])];
-}
-
-/** Equal for two tables exactly if they are declared alike. */
-function shapeOf({ name, key, value, depth, ordered }: ModuleApi["tables"][string]): string {
-  const kindsOf = ({ fields }: typeof key): unknown => Object.entries(fields).map(([field, { kind }]) => [field, kind]);
-  return JSON.stringify([name, kindsOf(key), kindsOf(value), depth, ordered]);
 }

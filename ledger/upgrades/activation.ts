@@ -3,8 +3,10 @@
 import { isFastFinality } from "../../crypto/planned_finality.ts";
 import { revisionOfEntry } from "../../crypto/planned_revision.ts";
 import { assert } from "../../types/assert.ts";
+import { findReplacementError } from "../../types/modules/replacement.ts";
 import { revision } from "../../types/modules/revision.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import { changesOf } from "../../types/revisions.ts";
 import { findGenesisError, genesisHintOf, openFeeAssetAccounts } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { senderAccessOf } from "../modules/account_keys.ts";
@@ -44,7 +46,9 @@ export function startModules(parts: ActivationParts): void {
 export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   const { state, runtime, dispatch } = parts;
   const { tree, undo } = state;
-  const error = plan.modules.map((planned) => findPlacementError(planned, plan.height, state)).find((each) => each !== undefined);
+  const error =
+    plan.modules.map((planned) => findPlacementError(planned, plan.height, state)).find((each) => each !== undefined) ??
+    findLossError(plan, state);
   const heightOf = (planned: PlannedModule): number => keptHeightOf(planned, tree) ?? plan.height;
   const created = plan.modules.map((planned) => tree.create(knownOf(planned, state).api, { planned, fromHeight: heightOf(planned) }));
   const modules = replaced(tree.modules, created);
@@ -72,6 +76,17 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   if (modules.length > 0) state.startHistory();
   startLegacy(created, plan.height, parts);
   return true;
+}
+
+/** UP18, at the revision that the plan would give the chain. */
+function findLossError({ modules }: UpgradePlan, state: LedgerState): string | undefined {
+  const { tree } = state;
+  if (!changesOf(Math.max(tree.step.revision, ...modules.map(revisionOfEntry))).namedReplacements) return undefined;
+  const errors = modules.map((planned) => {
+    const previous = tree.moduleOf(planned.id)?.api;
+    return previous && findReplacementError({ previous, next: knownOf(planned, state).api });
+  });
+  return errors.find((each) => each !== undefined);
 }
 
 /** FF15, RV4: a repeated entry of these two modules keeps its height, since voters ask for it. */
@@ -145,7 +160,7 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts, {
     if (frame.code !== 0 || instance === undefined) return undefined;
     const previous = state.tree.moduleOf(stored.api.id);
     if (previous !== undefined && previous !== stored) releaseReplaced(state.deposits, { previous, next: stored });
-    if (previous !== stored && !runtime.runHook(instance.activate, migrationFrom(previous, stored.planned, runtime))) return undefined;
+    if (previous !== stored && !runtime.runHook(instance.activate, migrationFrom(previous, stored.planned, parts))) return undefined;
     if (!runtime.runHook(instance.rebuild, undefined)) return undefined;
     instances.push(instance);
   }
@@ -178,8 +193,8 @@ function servicesOf(
 const remoteOf = ({ api, actsForPeers }: ModuleState, { state, runtime, dispatch }: ActivationParts) =>
   actsForPeers === true ? { remote: remoteAccessOf(api.id, { state, runtime, reader: dispatch.reader }) } : {};
 
-function migrationFrom(previous: StoredModule | undefined, { parameters }: PlannedModule, { frame }: ModuleRuntime): Migration {
-  const tables = previous?.stores.map((store) => [store.api.name, tableReaderOf(store, frame)] as const) ?? [];
+function migrationFrom(previous: StoredModule | undefined, { parameters }: PlannedModule, { state, runtime }: ActivationParts): Migration {
+  const tables = previous?.stores.map((store) => [store.api.name, tableReaderOf(store, runtime.frame, state.tree.changes)] as const) ?? [];
   const keepsParameters = previous !== undefined && parameters.every((byte, at) => byte === (previous.planned.parameters[at] ?? 0));
   return { fromVersion: previous?.api.version ?? 0, keepsParameters, previous: Object.fromEntries(tables) };
 }

@@ -19,6 +19,7 @@ const claim = { pool: t.indexed(t.u32), debtor: t.indexed(t.account), creditor: 
 const secondVersion = defineModule({
   ...FIRST_VERSION,
   version: 2,
+  replaces: { live: "migrated" },
   // `close` may repay 63 claims (HO37).
   gas: { ...FIRST_VERSION.gas, deposit: 128, close: 1_024, reveal: 1_024, openMidpoint: 256, orderAtMid: 8_192 },
   needs: [...FIRST_VERSION.needs, oracles],

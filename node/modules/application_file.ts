@@ -50,6 +50,7 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
     return {
       ...rebuilt.api,
       costs,
+      replaces: given.replaces,
       queries: withOutputs(rebuilt.api, given),
       ...(given.earlier && withEarlier(rebuilt.api, given.earlier.map(rebuild))),
     };

@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import t from "tap";
 import { maturityOf } from "../../cli/maturity.ts";
 import { createTrader, openAccount, prepareBundle, signOpen, transfer } from "../../client/index.ts";
@@ -169,6 +170,30 @@ t.test("upgrade: what the chain would refuse is not submitted, and says why", as
     stderr: /sign the plan file itself/,
   });
   t.match((await online("upgrade", "show")).json, { nextSequence: 1, pending: null });
+});
+
+t.test("UP18: upgrade plan lists the rows that go, and no command takes a version that does not name them", async (t) => {
+  const fileOf = (name: string, replaces: string): string => {
+    const source = `import { defineApplication } from "${new URL("../../scripts/entries/engine.ts", import.meta.url)}";
+      import { shop as previous } from "${pathToFileURL(SHOP_FILE)}";
+      const fieldsOf = (layouts) => Object.fromEntries(Object.values(layouts).map(({ name, fields }) => [name, fields]));
+      const [operations, events] = [previous.operations, previous.events].map(fieldsOf);
+      const kept = { operations, events, errors: { taken: "Offer another item." }, execute: previous.handlers.execute };
+      export const application = defineApplication({ name: "shop", version: 2, previous, ...kept, replaces: ${replaces} });`;
+    writeFileSync(at(name), source);
+    return at(name);
+  };
+  const [named, unnamed] = [fileOf("named.mjs", '{ offers: "discarded", gifts: "discarded" }'), fileOf("unnamed.mjs", "{}")];
+  const plan = (file: string) =>
+    online("upgrade", "plan", "shop", "--height", "+9000", "--out", at("loss.json"), "--application", file, "--text");
+  const refusal = { code: 1, stderr: /shop cannot go to version 2, since it lacks the table offers/ };
+  t.match(await plan(unnamed), refusal);
+  t.match(await plan(named), { code: 0, stdout: /shop\.offers has \d+ rows?, which the plan DELETES\.\n( {2}.*\n)* {2}\{"item":"tea"\}/ });
+  const sign = (file: string) =>
+    runSealstone("upgrade", "sign", at("loss.json"), "--config", configFile, "--force", "--out", at("loss"), "--application", file);
+  t.match(await sign(unnamed), refusal);
+  t.match(await sign(named), { code: 0 });
+  t.match(await online("upgrade", "submit", at("loss"), ...PAYER, "--force", "--application", unnamed), refusal);
 });
 
 t.test("upgrade: a plan is pending, is cancelled, and a later one replaces the module", async (t) => {

@@ -78,6 +78,19 @@ t.test("list: the pages hold every entry once, and a wrong cursor is refused", a
   for (const page of [{ after: "nonsense" }, { count: 101 }]) t.match(await shop.offers.list(page), { failure: { code: "badRequest" } });
 });
 
+t.test("MK11: a list takes a key prefix, and the SDK and the routes refuse a filter that they do not know", async (t) => {
+  const itemsOf = ({ value }) => value.entries.map(({ key }) => key.item);
+  t.strictSame(itemsOf(await shop.offers.list({ prefix: { item: "c" } })), ["c"]);
+  for (const page of [{ where: { item: "c" } }, { from: { item: "c" } }, { prefix: { seller: bob.id } }, { prefix: { item: undefined } }])
+    t.match(await shop.offers.list(page), { reason: "badInput" });
+  t.match(await shop.gifts.list({ prefix: { to: bob.id } }), { reason: "badInput", advice: /not ordered/ });
+  t.match(await shop.events.offered({ seller: bob.id }), { reason: "badInput", advice: /no option "seller"/ });
+  for (const path of ["tables/offers?item=c", `tables/gifts?prefix.to=${bob.id}`, "events/offered?item=c", "events/offered?where.price=7"])
+    t.match(await jsonOf(node, `modules/shop/${path}`), { error: { code: "badRequest", message: /no parameter/ } }, path);
+  const ignoring = behind((path, ask) => (path.includes("prefix.") ? fetch(node.rpcUrl + path.split("?")[0]) : ask()));
+  t.strictSame(itemsOf(await ignoring.offers.list({ prefix: { item: "c" } })), ["c"], "a node that ignores the prefix is passed over");
+});
+
 t.test("a table that is not ordered proves an entry, but no absence; the history of a named account has the operation", async (t) => {
   const tag = Uint8Array.of(1, 2);
   const { hash, height } = await shop.give({ to: bob.id, tag, noWrap: true });

@@ -28,6 +28,9 @@ export interface TableDeclaration {
   readonly ordered?: boolean;
 }
 
+/** UP18: what becomes of the rows of a table that the next version changes or lacks. "migrated": its `activate` copies them. */
+export type TableFate = "migrated" | "discarded";
+
 export interface QueryDeclaration {
   /** A route of its own, such as `/v1/lending/:owner`. Each `:name` is a field of `input`. */
   readonly path?: string;
@@ -43,6 +46,8 @@ export interface ModuleDeclaration extends CostDeclaration {
   readonly version: number;
   /** MK70: by version, what it has appended to the one before. The same handlers run all these versions. */
   readonly added?: Readonly<Record<number, Addition>>;
+  /** UP18: each table of the version before that this one changes or lacks. It is no part of the hash. */
+  readonly replaces?: Named<TableFate> | undefined;
   /** MK60: shown to users, and no part of the hash. Every module of this project has one. */
   readonly maturity?: Maturity | undefined;
   /** Earlier modules whose services this one uses. */
@@ -97,6 +102,7 @@ export interface ModuleApi {
   readonly id: number;
   readonly name: string;
   readonly version: number;
+  readonly replaces?: Named<TableFate> | undefined;
   readonly maturity?: Maturity | undefined;
   readonly needs: readonly ModuleApi[];
   readonly parameters: Layout;
@@ -121,6 +127,7 @@ export interface ApiOf<D extends ModuleDeclaration> {
   readonly id: D["id"];
   readonly name: D["name"];
   readonly version: number;
+  readonly replaces?: Named<TableFate> | undefined;
   readonly maturity?: Maturity | undefined;
   readonly needs: D extends { readonly needs: infer N extends readonly ModuleApi[] } ? N : readonly [];
   readonly parameters: Layout<D extends { readonly parameters: infer P extends Fields } ? P : Record<never, never>>;
@@ -144,7 +151,7 @@ export function defineModule<const D extends ModuleDeclaration>(declaration: D):
 function apiOf(declaration: ModuleDeclaration, mistakes: string[]): ModuleApi {
   if (mistakes.length === 0) mistakes.push(...findAdditionMistakes(declaration));
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
-  const { id, name, version, maturity, needs = [], legacy } = declaration;
+  const { id, name, version, maturity, replaces, needs = [], legacy } = declaration;
   const previous = previousDeclarationOf(declaration);
   const earlier = previous && declaredVersionsOf(apiOf(previous, findCostMistakes(previous)));
   const parameters = createLayout("parameters", 0, declaration.parameters ?? {});
@@ -162,6 +169,7 @@ function apiOf(declaration: ModuleDeclaration, mistakes: string[]): ModuleApi {
     queries: numbered(declaration.queries, (name, number, { path, input, output }) => ({ name, number, path, input, output })),
     legacy,
     costs: costsOf(declaration),
+    ...(replaces && { replaces }),
     ...(earlier && { earlier }),
   };
   return { ...api, bytes: canonicalBytes(api) };

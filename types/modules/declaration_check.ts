@@ -58,7 +58,7 @@ const isSchema = (value: unknown): value is Unchecked => isRecord(value) && type
 /** `keys`: the keys that the declaration may have. */
 export function findMistakes(
   declaration: unknown,
-  keys: readonly string[] = [...DECLARATION_KEYS, "needs", "legacy", "added"],
+  keys: readonly string[] = [...DECLARATION_KEYS, "needs", "legacy", "added", "replaces"],
   tablesMax = limits.TABLES_MAX,
 ): string[] {
   if (!isRecord(declaration)) return ["expected an object such as { name, tables, operations }"];
@@ -70,6 +70,9 @@ export function findMistakes(
   checkInteger(declaration.version, 1, limits.MODULE_VERSION_MAX, "version", report);
   if (declaration.maturity !== undefined && !isMaturity(declaration.maturity))
     report("maturity", `expected one of ${MATURITY_LEVELS.join(", ")}`);
+  const { replaces = {} } = declaration;
+  if (!isRecord(replaces) || Object.values(replaces).some((fate) => fate !== "migrated" && fate !== "discarded"))
+    report("replaces", 'expected an object that says "migrated" or "discarded" for each table of the previous version that changes');
   checkNeeds(declaration, report);
   checkFields(declaration.parameters ?? {}, limits.PARAMETERS_BYTES_MAX, "parameters", report);
   const section = (name: string, countMax: number, reserved: readonly string[] = []) =>

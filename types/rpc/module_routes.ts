@@ -12,6 +12,8 @@ import { fast, HEIGHT_MAX } from "./values.ts";
 export const PAGE_COUNT_MAX = 100;
 /** In front of the name of an indexed field, which could otherwise be taken for `count` or `height`. */
 export const FILTER_PREFIX = "where.";
+/** In front of the name of a key's field, in a request for the entries whose keys begin with it. */
+export const KEY_PREFIX = "prefix.";
 
 const PROOF_BYTES_MAX = 64 * 1024;
 const ENCODING_BYTES_MAX = 4_096;
@@ -102,16 +104,24 @@ export function tableRoutesOf({ name }: Pick<ModuleApi, "name">, table: TableApi
   const common = { method: "GET", errors: inactive } as const;
   const value = t.nullable(table.value.schema).describe("Null: the table has no such key.");
   const byKey = { ...common, parameters: table.key.fields };
+  const prefixes: Record<never, never> = Object.fromEntries(
+    Object.entries(table.ordered ? table.key.fields : {}).map(([name, field]) => [
+      KEY_PREFIX + name,
+      parameter(field, { isOptional: true }),
+    ]),
+  );
   return {
     list: defineRoute({
       ...common,
       path,
       summary: `A page of the entries of ${name}.${table.name}`,
-      parameters: { after: parameter(t.string.describe("`next` of the page before."), { isOptional: true }), count },
+      parameters: { after: parameter(t.string.describe("`next` of the page before."), { isOptional: true }), count, ...prefixes },
+      refusesOthers: true,
       response: t.object({
         height: stateHeight,
         entries: t.list(t.object({ key: table.key.schema, value: table.value.schema }), PAGE_COUNT_MAX),
         next,
+        rows: t.optional(t.u64.describe("How many entries the whole table has.")),
       }),
     }),
     get: defineRoute({
@@ -179,6 +189,7 @@ export function eventsRouteOf(api: Pick<ModuleApi, "name" | "events">, event: La
       count,
       ...Object.fromEntries(filters),
     },
+    refusesOthers: true,
     errors: { ...inactive, notFound: "this node keeps no history", pruned: "this node does not have the events of that height" },
     response: t.object({
       fromHeight: height.describe("This node has the events from this height to `height`."),

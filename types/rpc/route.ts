@@ -23,6 +23,8 @@ export interface Route<T = unknown> {
   readonly summary: string;
   /** Those that `path` does not name are query parameters. They are validated in this order. */
   readonly parameters?: Readonly<Record<string, Parameter<unknown>>>;
+  /** Any other query parameter gets a 400. For a list, where a mistyped filter would otherwise return the rows of others. */
+  readonly refusesOthers?: true;
   /** The hint of the 400 response to an invalid parameter. */
   readonly advice?: string;
   /** The JSON Schema of the request body for each content type. The handler reads the body. */

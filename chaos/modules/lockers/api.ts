@@ -35,6 +35,7 @@ const FIRST = {
 const SECOND = {
   ...FIRST,
   version: 2,
+  replaces: { tags: "migrated" },
   tables: { ...FIRST.tables, tags: { key: { tag: t.u32 }, value: { data, height: t.u64 }, depth: 5, ordered: true } },
   operations: { ...FIRST.operations, handOver: { name, shelf: t.u16, to: t.account } },
 } as const;

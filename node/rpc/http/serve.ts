@@ -76,8 +76,12 @@ function inputReaderOf(route: Route): (context: Context) => object | Response {
     parameter,
     isInPath: inPath.includes(name),
   }));
+  const inQuery = parameters.flatMap(({ name, isInPath }) => (isInPath ? [] : name));
   const { advice = `see ${route.path} in /v1/openapi.json` } = route;
   return ({ req }) => {
+    const unknown = route.refusesOthers && Object.keys(req.query()).find((name) => !inQuery.includes(name));
+    if (unknown !== undefined)
+      return failureResponse(badRequest(`there is no parameter ${JSON.stringify(unknown.slice(0, 80))}`, `use ${inQuery.join(", ")}`));
     const input: Record<string, unknown> = {};
     for (const { name, parameter, isInPath } of parameters) {
       const text = isInPath ? req.param(name) : req.query(name);

@@ -2,8 +2,9 @@
 
 import type { ActiveModule } from "../../../ledger/modules/reader.ts";
 import { Height } from "../../../types/ids.ts";
-import type { Layout, ModuleApi, QueryApi, TableApi } from "../../../types/modules/declaration.ts";
-import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf, takesFast } from "../../../types/rpc/module_routes.ts";
+import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../../types/modules/declaration.ts";
+import { findPrefixError } from "../../../types/modules/key_prefix.ts";
+import { eventsRouteOf, FILTER_PREFIX, KEY_PREFIX, queryRouteOf, tableRoutesOf, takesFast } from "../../../types/rpc/module_routes.ts";
 import { keyOfEvents } from "../../history/module_events.ts";
 import { findOutputError } from "../../modules/query_output.ts";
 import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
@@ -73,10 +74,14 @@ function tableRoutes({ api, ledger, certified, active }: Served, table: TableApi
   const routes = tableRoutesOf(api, table);
   const reader = () => active().tables[table.name] as ActiveModule["tables"][string];
   return [
-    serve(routes.list, ({ after, count }) => {
+    serve(routes.list, ({ after, count, ...fields }) => {
+      const given = Object.entries(fields).map(([name, value]) => [name.slice(KEY_PREFIX.length), value]);
+      const prefix = given.length === 0 ? undefined : (Object.fromEntries(given) as Values);
+      const prefixError = prefix && findPrefixError(table, prefix);
+      if (prefixError !== undefined) return failureResponse(badRequest(prefixError, "give every field before the last one that you give"));
       try {
-        const { entries, cursor } = reader().list({ limit: count, cursor: after });
-        return { height: ledger.height, entries, next: cursor ?? null };
+        const { entries, cursor } = reader().list({ limit: count, prefix, cursor: after });
+        return { height: ledger.height, entries, next: cursor ?? null, rows: reader().count };
       } catch (error) {
         if (!(error instanceof TypeError)) throw error;
         return failureResponse(badRequest("after must be what `next` of an earlier page was", "leave it out for the first page"));

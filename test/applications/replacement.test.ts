@@ -1,0 +1,171 @@
+/** UP18: no upgrade deletes rows or changes numbers unless its author has named that. MK11: the options of a table's `list`. */
+
+import tap from "tap";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import { applicationState, versionsOf } from "../../ledger/modules/application.ts";
+import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
+import { MODULES } from "../../modules/index.ts";
+import { createTestChain, defineApplication, rowsOf, t } from "../../scripts/entries/engine.ts";
+import { findReplacementError } from "../../types/modules/replacement.ts";
+import { revisionModuleOf } from "../../types/modules/revision.ts";
+import { REVISIONS } from "../../types/revisions.ts";
+import { genesisPlanOf, ModuleFixture } from "../ledger/modules/module_fixture.ts";
+
+const ok = () => "ok";
+const ROLES = { key: { id: t.u8 }, value: { role: t.enum("admin", "clerk"), note: t.text(8) } };
+const FIRST = {
+  name: "permits",
+  tables: { roles: ROLES },
+  operations: { grant: {}, revoke: {} },
+  events: { granted: {}, revoked: {} },
+  errors: { known: "Choose another id.", unknown: "Grant it first." },
+  execute: { grant: ok, revoke: ok },
+};
+const previous = defineApplication({
+  ...FIRST,
+  activate({ tables }) {
+    for (const id of [1, 2, 3]) tables.roles.put({ id }, { role: "clerk", note: "" });
+  },
+});
+const next = (change) => defineApplication({ ...FIRST, version: 2, previous, ...change });
+const withValue = (fields) => ({ tables: { roles: { ...ROLES, value: { ...ROLES.value, ...fields } } } });
+const LONGER = withValue({ note: t.text(9) });
+const statesOf = (application) => versionsOf(application).map((version) => applicationState(version, version.handlers));
+
+function openAt(revision, application) {
+  const plan = genesisPlanOf(plannedModuleOf(versionsOf(application)[0]));
+  return new ModuleFixture({ revision, states: statesOf(application), genesis: { plan } });
+}
+const activeOf = ({ ledger }) => ledger.modules.active.find(({ api }) => api.id === previous.id);
+
+tap.test("UP18: an upgrade that would lose rows or numbers unnamed is dropped, and the rows stay", async (test) => {
+  const cases = [
+    [withValue({ visits: t.u32 }), /changes the table roles/],
+    [LONGER, /changes the table roles/],
+    [withValue({ role: t.enum("admin", "clerk", "auditor") }), /changes the table roles/],
+    [{ tables: { roles: { ...ROLES, depth: 20 } } }, /changes the table roles/],
+    [{ tables: { holders: ROLES } }, /lacks the table roles/],
+    [{ operations: { revoke: {}, grant: {} } }, /moves operations\.grant/],
+    [{ operations: { grant: {} }, execute: { grant: ok } }, /lacks operations\.revoke/],
+    [{ events: { opened: {}, ...FIRST.events } }, /moves events\.granted/],
+    [{ errors: { known: "Choose another id.", missing: "Grant it first." } }, /lacks errors\.unknown/],
+  ];
+  const chain = await createTestChain(previous);
+  for (const [change, reason] of cases) {
+    const fresh = await createTestChain(previous);
+    test.throws(() => fresh.upgrade(next(change)), reason);
+    test.equal(fresh.tables.roles.count, 3);
+  }
+  const appended = { tables: { other: ROLES, roles: ROLES }, events: { ...FIRST.events, opened: {} } };
+  test.equal(chain.upgrade(next(appended)).tables.roles.count, 3, "a new table and a last event need no word");
+});
+
+tap.test("UP18: a discarded table starts empty, and a migrated one must be read whole", async (test) => {
+  const upgraded = async (change) => (await createTestChain(previous)).upgrade(next({ ...LONGER, ...change }));
+  const copying = (limit) => ({
+    replaces: { roles: "migrated" },
+    activate({ tables, previous }) {
+      for (const { key, value } of previous.roles.list({ limit }).entries) tables.roles.put(key, value);
+    },
+  });
+  test.equal((await upgraded({ replaces: { roles: "discarded" } })).tables.roles.count, 0);
+  test.equal(rowsOf((await upgraded(copying(3))).tables.roles).length, 3);
+  await test.rejects(upgraded(copying(2)), /has read 2 of the 3 rows of previous\.roles/);
+});
+
+tap.test("UP18: a replaces that is untrue is a mistake of the declaration, and a true one keeps the hash", async (test) => {
+  const cases = [
+    [{ replaces: { roles: "discarded" } }, /replaces\.roles: is no table of previous that this version changes/],
+    [{ ...LONGER, replaces: { role: "discarded" } }, /replaces\.role: .*"roles"/],
+    [{ ...LONGER, replaces: { roles: "migrated" } }, /add an activate/],
+    [{ ...LONGER, replaces: ["roles"] }, /replaces: expected an object/],
+  ];
+  for (const [change, mistake] of cases) test.throws(() => next(change), mistake);
+  test.same(next({ ...LONGER, replaces: { roles: "discarded" } }).bytes, next(LONGER).bytes);
+});
+
+tap.test("UP18: before revision 5 a chain takes such an upgrade as it did, unless the same plan raises the revision", async (test) => {
+  const unnamed = next({ ...LONGER, operations: { revoke: {}, grant: {} } });
+  for (const revision of REVISIONS) {
+    const fixture = openAt(revision, unnamed);
+    const outcome = [fixture.upgrade(plannedModuleOf(unnamed)), activeOf(fixture).tables.roles.count];
+    test.strictSame(outcome, revision < 5 ? [true, 0] : [false, 3], `revision ${revision}`);
+  }
+  const raise = plannedModuleOf(revisionModuleOf(5), { recordDeposit: 0n, recordsMax: 0 });
+  test.strictSame([openAt(4, unnamed).upgrade(raise), openAt(4, unnamed).upgrade(raise, plannedModuleOf(unnamed))], [true, false]);
+});
+
+tap.test("UP18: every version of a built-in module may replace the one before", async (test) => {
+  const apis = withAllVersions(MODULES).map(({ api }) => api);
+  const errors = apis.flatMap((api) => {
+    const before = apis.find(({ id, version }) => id === api.id && version === api.version - 1);
+    return (before && findReplacementError({ previous: before, next: api })) ?? [];
+  });
+  test.strictSame(errors, []);
+});
+
+const KEYS = [
+  ["a", 1],
+  ["a", 300],
+  ["ab", 0],
+  ["b", 2],
+];
+const shelves = (inHandler = () => undefined) =>
+  defineApplication({
+    name: "shelves",
+    tables: { items: { key: { owner: t.text(4), id: t.u16 }, value: {} }, bag: { key: { id: t.u8 }, value: {}, ordered: false } },
+    operations: {},
+    execute: {},
+    activate({ tables }) {
+      for (const [owner, id] of KEYS) tables.items.put({ owner, id }, {});
+      inHandler(tables);
+    },
+  });
+const keysOf = ({ entries }) => entries.map(({ key }) => `${key.owner}${key.id}`).join(" ");
+
+tap.test("MK11: list with a prefix gives the entries that have it, page by page", async (test) => {
+  const { items, bag } = (await createTestChain(shelves())).tables;
+  const rows = [
+    [{ prefix: { owner: "a" } }, "a1 a300"],
+    [{ prefix: { owner: "ab" } }, "ab0"],
+    [{ prefix: { owner: "aa" } }, ""],
+    [{ prefix: { id: 300, owner: "a" } }, "a300"],
+    [{ prefix: { owner: "a" }, from: { owner: "a", id: 2 } }, "a300"],
+    [{ prefix: {} }, "a1 a300 ab0 b2"],
+  ];
+  for (const [request, keys] of rows) {
+    const page = items.list({ limit: 9, ...request });
+    test.strictSame([keysOf(page), page.cursor], [keys, undefined]);
+  }
+  const { cursor } = items.list({ limit: 1, prefix: { owner: "a" } });
+  test.strictSame(items.list({ limit: 1, prefix: { owner: "a" }, cursor }), {
+    entries: [{ key: { owner: "a", id: 300 }, value: {} }],
+    cursor: undefined,
+  });
+  const refused = [
+    [{ where: { owner: "a" } }, /no option "where"/],
+    [{ prefix: { id: 1 } }, /the first fields of the key/],
+    [{ prefix: { owner: undefined } }, /prefix: owner/],
+    [{ prefix: { owner: "b" }, cursor }, /has the prefix/],
+    [{ prefix: { owner: "b" }, from: { owner: "a", id: 0 } }, /has the prefix/],
+  ];
+  for (const [request, message] of refused) test.throws(() => items.list({ limit: 9, ...request }), message);
+  test.throws(() => bag.list({ limit: 9, prefix: { id: 1 } }), /not ordered/);
+});
+
+tap.test("MK11: before revision 5 a handler's list ignores a prefix and unknown options, so its blocks replay", async (test) => {
+  for (const revision of REVISIONS) {
+    const seen = [];
+    function listAll({ items }) {
+      for (const request of [{ prefix: { owner: "b" } }, { where: { owner: "b" } }]) {
+        try {
+          seen.push(keysOf(items.list({ limit: 9, ...request })));
+        } catch (error) {
+          seen.push(error.name);
+        }
+      }
+    }
+    openAt(revision, shelves(listAll));
+    test.strictSame(seen, revision < 5 ? ["a1 a300 ab0 b2", "a1 a300 ab0 b2"] : ["b2", "TypeError"], `revision ${revision}`);
+  }
+});
