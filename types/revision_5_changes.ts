@@ -16,6 +16,16 @@ export const REVISION_5_CHANGES = {
   },
 
   // Guards, bridges, settlement and custody.
+  stopsOutlastHalts: {
+    revision: 5,
+    modules: ["oracles", "margin", "guards"],
+    without: "A halt of the chain uses up a hold of a feed, a freeze of profit and a pause, so they end before their remedy can run.",
+  },
+  pausesFreezeClaims: {
+    revision: 5,
+    modules: ["bridges"],
+    without: "A pause ends after a day although claims are held, so a forged one is paid if a halt delays the thaw.",
+  },
   spotLimitsAtCost: {
     revision: 5,
     modules: ["guards"],

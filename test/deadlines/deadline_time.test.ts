@@ -3,13 +3,15 @@
 
 import t from "tap";
 import { rowsOf } from "../../chaos/modules/reading.ts";
-import { BTC, DOLLAR, idOf, MarginFixture, op, SPOT, START_MS, slotsOf, USD } from "../../modules/margin/sim/fixture.ts";
+import { custody } from "../../modules/custody/api.ts";
+import { guards } from "../../modules/guards/api.ts";
+import { activeOf, BTC, DOLLAR, idOf, MarginFixture, op, SPOT, START_MS, slotsOf, USD } from "../../modules/margin/sim/fixture.ts";
 import { oracles } from "../../modules/oracles/api.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { announcementOf } from "../../types/venue/announcement.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { priorityClaimsOf } from "../support/priority_claims.ts";
-import { pass } from "./circumstances.ts";
+import { besideOf, pass } from "./circumstances.ts";
 
 const HOUR_MS = 3_600_000;
 const ANNOUNCE = slotsOf(venue, "announce", announcementOf(venue, "setFeeAccount", { account: idOf("alice") }));
@@ -75,11 +77,34 @@ t.test("X160, X500: profit that came due in a halt can be withdrawn a minute aft
   t.equal(withdraw(), "ok");
 });
 
-t.test("X161, X500: a freeze whose end fell into a halt is shown until the end of the minute", async (t) => {
-  const chain = new MarginFixture();
-  chain.must(["guardian", op("freezeProfits", { seconds: 600 })]);
-  chain.run([], HOUR_MS - (chain.timeMs % 1_000));
-  t.equal(chain.query("profitTerms", {}).frozenUntilMs, chain.timeMs + 60_000);
+t.test("X161, X500, X549: a freeze gets a halt's length back, and before revision 5 is shown until the end of the minute", async (t) => {
+  for (const revision of [4, LATEST_REVISION]) {
+    const chain = new MarginFixture({ revision });
+    chain.must(["guardian", op("freezeProfits", { seconds: 600 })]);
+    chain.run([], HOUR_MS - (chain.timeMs % 1_000));
+    t.equal(chain.query("profitTerms", {}).frozenUntilMs, chain.timeMs + (revision === 4 ? 60_000 : 600_000));
+  }
+});
+
+t.test("X549: a hold, a freeze and a pause outlast two halts without a second step, and then end by themselves", async (t) => {
+  for (const revision of [4, LATEST_REVISION]) {
+    const chain = new MarginFixture({ revision, later: besideOf(custody.version) }).open("alice", 1_000);
+    const id = { owner: idOf("alice"), subaccount: 0 };
+    const hold = slotsOf(oracles, "holdFeed", { feed: BTC - SPOT, seconds: 900 });
+    chain.must(["guardian", hold, op("freezeProfits", { seconds: 900 })], ["alice", slotsOf(guards, "pause", { ...id, reason: "" })]);
+    const stopsAfter = (...gapsMs) => {
+      for (const gapMs of gapsMs) chain.run([], gapMs);
+      const ask = (api, name, input) => activeOf(chain.ledger, api).query(name, input).output;
+      const isHeld = ask(oracles, "doubted", {}).feeds.some(({ heldSeconds }) => heldSeconds > 0);
+      return [isHeld, chain.query("profitTerms", {}).frozenUntilMs > 0, ask(guards, "status", id).pause.length > 0];
+    };
+    const strides = (count) => Array(count).fill(20_000);
+    stopsAfter(9 * HOUR_MS);
+    chain.addTwin();
+    t.same(stopsAfter(1_000, HOUR_MS, ...strides(44)), Array(3).fill(revision > 4), `after 880 of 900 s at revision ${revision}`);
+    t.same(stopsAfter(...strides(2)), [false, false, false]);
+    t.same(stopsAfter(HOUR_MS, 1_000), [false, false, false], "a later halt brings none back");
+  }
 });
 
 t.test("X64: from revision 3 on, the guardian's freeze, hold and lower cap have priority if they protect anything", async (t) => {

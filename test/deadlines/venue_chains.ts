@@ -78,7 +78,7 @@ function guardPeriods(chain) {
 }
 
 function holdPeriod(chain) {
-  const hold = slotsOf(oracles, "holdFeed", { feed: ETH - SPOT, seconds: HOUR_SECONDS });
+  const hold = slotsOf(oracles, "holdFeed", { feed: ETH - SPOT, seconds: 70 });
   chain.must(["guardian", hold]);
   const isHeld = () =>
     activeOf(chain.ledger, oracles)

@@ -81,10 +81,10 @@ export function addVenue(parent: Command): void {
       );
     });
   withKey(parent.command("freeze"))
-    .description("for the guardian or the venue: stop this end for a day, at most once a week")
+    .description("for the guardian or the venue: stop this end; for a day, or until a plan thaws it if it holds claims")
     .argument(...NAME)
     .action(async (name: string, options: Options) => {
-      reportGoverned(options, await explained((await signerOf(options)).freeze(name)), ["froze", "to freeze"], `${name} for a day`);
+      reportGoverned(options, await explained((await signerOf(options)).freeze(name)), ["froze", "to freeze"], name);
     });
 }
 

@@ -11,6 +11,8 @@ import { addRelay } from "./relay.ts";
 
 export const commands: ModuleCommands = {
   planForm: { fields: { packetFee: smallFeeAmount, gasFee: smallFeeAmount } },
+  // BR34: the counters of an earlier thaw would let packets run twice.
+  planPresent: (listed) => ({ ...listed, ...NO_THAW }),
   planDefaults: (terms) => ({ packetFee: terms.feePerTransaction, gasFee: terms.feePerOperation, holdMs: HOLD_MS_DEFAULT, ...NO_THAW }),
   add(program, ending) {
     const bridge = program.command("bridge").description("show and manage the bridges to other chains").helpGroup(HELP_GROUPS.venue);

@@ -38,7 +38,7 @@ export function payClaim(context: BridgesContext, key: Input<"claim">): Outcome 
   return "ok";
 }
 
-/** BR7: a limit of 0 stops held claims for as long as a thaw takes, which a pause cannot. */
+/** BR7: a limit of 0 stops held claims until the venue raises it. */
 export function isDue(end: Pick<End, "context" | "bridge">, { asset, dueMs, isRefund }: Claim): boolean {
   if (dueMs > clockOf(end.context).disputeMs) return false;
   return isRefund || !end.context.changes.zeroLimitHoldsClaims || routeOf(end, asset)?.size !== 0n;

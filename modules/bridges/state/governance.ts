@@ -35,17 +35,22 @@ export function pause(context: BridgesContext, { bridge }: Input<"pause">): Outc
   if (!venue.isApproved() && !venue.isGuardian()) return "notApproved";
   const end = findPausable(context, bridge);
   if (typeof end === "string") return end;
+  const isFreeze = freezesOnPause(end);
   end.record.pausedMs = block.timeMs;
+  if (isFreeze) end.record.frozenMs = block.timeMs;
   saveEnd(end);
-  context.emit.paused({ bridge, untilMs: block.timeMs + terms.PAUSE_MS });
+  context.emit.paused({ bridge, untilMs: isFreeze ? terms.NEVER_MS : block.timeMs + terms.PAUSE_MS });
   return "ok";
 }
 
 export function findPausable(context: BridgesContext, bridge: string) {
   const end = runningEndOf(context, bridge);
-  if (typeof end === "string") return end;
+  if (typeof end === "string" || freezesOnPause(end)) return end;
   return end.record.pausedMs !== 0 && context.block.timeMs - end.record.pausedMs < terms.PAUSE_EVERY_MS ? "pausedRecently" : end;
 }
+
+/** BR8: a pause counts time and a thaw counts blocks, so no length of a pause could keep forged claims until their thaw. */
+const freezesOnPause = ({ context, record }: End): boolean => context.changes.pausesFreezeClaims && record.heldClaims > 0;
 
 /** Applies the thaw that the plan's parameters name. Throws, which drops the plan, if it does not fit the bridge. */
 export function thaw(context: BridgesContext): void {

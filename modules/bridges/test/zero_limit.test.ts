@@ -1,6 +1,7 @@
-/** The manual's defence against a forgery, on the example venue: pause, set the limit to 0, and thaw. A halt makes the first plan late. */
+/** The manual's defence against a forgery, on the example venue: a pause or a limit of 0, and a thaw that a halt makes late. */
 
 import t from "tap";
+import { draftPlan } from "../../../cli/upgrade_draft.ts";
 import { openAccount } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DAY_MS, idOf, openExampleVenue, slotsOf } from "../../../test/support/example_venue.ts";
@@ -8,19 +9,21 @@ import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { activeOf, signedPlanOf } from "../../margin/sim/fixture.ts";
 import { venue as venueApi } from "../../venue/api.ts";
-import { bridges } from "../api.ts";
+import { bridges, NO_THAW } from "../api.ts";
+import { commands } from "../commands/index.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
-import { BRIDGE, bls, Chain, COIN, op, openPair, VOUCHER } from "./fixture.ts";
+import { BRIDGE, bls, Chain, COIN, op, openPair, relay, VOUCHER } from "./fixture.ts";
 
 t.setTimeout(120_000);
 
 const LOOT = 1_000_000n;
 const asset = { bridge: BRIDGE, asset: VOUCHER };
+const ZERO_LIMIT = op("limit", { ...asset, size: 0n, ratePerSecond: 0n });
 const withBridges = (text) => text.replace("\nmodules:\n", "$&  bridges: { hold: 10s }\n");
 
-/** The peer's quorum has forged a transfer above the limit. The guardian has paused, and has set the limit to 0. */
-async function openForged(revision) {
+/** The peer's quorum has forged a transfer above the limit. The guardian has sent `defence`. */
+async function openForged(revision, ...defence) {
   const venue = await openExampleVenue({ people: ["thief"], edit: withBridges, revision, bls });
   const peer = new Chain("peer");
   const catchUp = () => venue.run([], Math.max(1, peer.timeMs - venue.timeMs));
@@ -45,7 +48,7 @@ async function openForged(revision) {
   const packet = encodePacket({ ...transfer, ...terms, isFromHome: true, gas: 0, market: 0, subaccount: 0, operations: new Uint8Array(0) });
   const evidence = peer.forgePackets({ record: record(), reach: catchUp }, [packet]);
   venue.must("thief", op("relay", { evidence: evidenceCodec.encode(evidence) }));
-  venue.must("guardian", op("pause"), op("limit", { ...asset, size: 0n, ratePerSecond: 0n }));
+  venue.must("guardian", ...defence);
 
   function planThaw(heightsAhead) {
     const { pausedMs: stoppedMs, received, receivedHead, acknowledged } = record();
@@ -60,9 +63,32 @@ async function openForged(revision) {
   return { venue, pass, govern, planThaw, claims, claim: () => venue.send("thief", op("claim", { claim: 0 })) };
 }
 
+t.test("BR8, BR34: from revision 5 a pause alone holds a forged claim through a halt, and the late plan voids it", async (t) => {
+  for (const revision of [4, LATEST_REVISION]) {
+    const { venue, pass, planThaw, claims, claim } = await openForged(revision, op("pause"));
+    planThaw(100);
+    venue.run([], 3 * DAY_MS);
+    pass(70);
+    t.equal(claim(), revision === 4 ? "ok" : "bridgeFrozen");
+    if (revision === 4) continue;
+    pass(40);
+    t.same([claims(), venue.available("thief", VOUCHER), venue.query("bridges", "status").bridges[0].state], [[], 0n, "unproven"]);
+  }
+});
+
+t.test("BR8: a pause that has just ended does not keep the guardian from freezing a new claim", async (t) => {
+  const { home, peer, send } = openPair({ size: 1_000n });
+  peer.must(["guardian", op("pause")]);
+  for (const stepMs of [DAY_MS, 20_000, 20_000, 20_000, 20_000]) peer.run([], stepMs);
+  t.equal(peer.send("guardian", op("pause")), "pausedRecently");
+  home.reach(peer.timeMs);
+  send(home, "alice", "bob", LOOT);
+  t.same([relay(home, peer), peer.send("guardian", op("pause")), peer.read("status").bridges[0].state], ["ok", "ok", "frozen"]);
+});
+
 t.test("BR7, BR34: at a limit of 0 a forged claim is not paid after the pause, and the next pause voids it", async (t) => {
-  for (const revision of [3, LATEST_REVISION]) {
-    const { venue, pass, planThaw, claims, claim } = await openForged(revision);
+  for (const revision of [3, 4]) {
+    const { venue, pass, planThaw, claims, claim } = await openForged(revision, op("pause"), ZERO_LIMIT);
     planThaw(100);
     venue.run([], DAY_MS);
     pass(70);
@@ -79,8 +105,17 @@ t.test("BR7, BR34: at a limit of 0 a forged claim is not paid after the pause, a
   }
 });
 
+t.test("BR34: a draft keeps the chain's fees, and repeats nothing of the last thaw", async (t) => {
+  const prices = { packetFee: 7, gasFee: 8, holdMs: 9_000 };
+  const parameters = { ...NO_THAW, ...prices, thaw: BRIDGE, stoppedMs: 5, received: 40, acknowledged: 38, voidTo: 3 };
+  const active = ["markets", "venue", "bridges"].map((name) => ({ name, version: name === "bridges" ? 1 : 2, parameters }));
+  const list = { modules: active, configured: [], nextSequence: 1 };
+  const plan = await draftPlan({ names: ["bridges"], height: 90, modules: [{ api: bridges, ...commands }], list, choice: {} });
+  t.strictSame(plan.modules[0].parameters, { ...prices, ...NO_THAW });
+});
+
 t.test("BR7: once the venue has raised the limit again, a held claim is paid", async (t) => {
-  const { venue, pass, govern, claim } = await openForged(LATEST_REVISION);
+  const { venue, pass, govern, claim } = await openForged(LATEST_REVISION, ZERO_LIMIT);
   govern("limit", { ...asset, size: 1n, ratePerSecond: 0n });
   t.equal(claim(), "claimNotDue");
   venue.run([], 2 * DAY_MS);

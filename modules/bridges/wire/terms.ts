@@ -41,6 +41,8 @@ export const RAISE_MS = 48 * HOUR_MS;
 /** How long a pause of the bridge lasts, and how often one may begin (BR8). */
 export const PAUSE_MS = 24 * HOUR_MS;
 export const PAUSE_EVERY_MS = 7 * PAUSE_MS;
+/** The end of a pause that only a thaw ends: the last time that a `Date` can hold. */
+export const NEVER_MS = 8.64e15;
 export const REPLACED_SETS_MAX = 1_024;
 
 /** The most operations that one packet may carry, and their slots (BR9). */

@@ -60,8 +60,19 @@ export function endTriggers({ margin: { store } }: Context, slot: number): void 
   store.flush();
 }
 
+/** X549. */
+function restartPauses({ markets, block, parameters, changes }: Context): void {
+  if (!changes.stopsOutlastHalts || block.timeMs >= markets.resumesAtMs()) return;
+  const tillMs = markets.resumesAtMs() + 1_000 * (parameters.pauseSeconds - 60);
+  for (let slot = 1; slot < ALL.limit; slot++) {
+    const before = markets.subaccountAt(slot) === undefined ? 0 : markets.pausedTillMsOf(slot);
+    if (before > markets.deadlineTimeMs() && before < tillMs) markets.guarding.setPause(slot, tillMs);
+  }
+}
+
 export function beginBlock(context: Context): void {
   const { tables, markets } = context;
+  restartPauses(context);
   for (const { key } of tables.ending.list(ALL).entries) {
     markets.guarding.endPausedOrders(key.slot);
     endTriggers(context, key.slot);

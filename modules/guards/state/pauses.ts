@@ -3,7 +3,7 @@
 import type { Priority } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { endTrigger } from "../../margin/state/service.ts";
-import { ORDER_END_WORK } from "../../markets/state/service.ts";
+import { HALT_GRACE_MS, ORDER_END_WORK } from "../../markets/state/service.ts";
 import { NOBODY } from "../wire/limits.ts";
 import { addToTotal, type GuardsContext, type Input, idAt, type Outcome, ROW_WORK, ROWS_MAX, type Row } from "./context.ts";
 import { Counts } from "./counts.ts";
@@ -106,6 +106,7 @@ export function startPause(context: GuardsContext, slot: number, cause: Row<"pau
 
 export function advancePauses(context: GuardsContext): void {
   const { tables, markets, work } = context;
+  restartPauses(context);
   let left = ENDED_ORDERS_MAX;
   for (const { key } of tables.ending.count === 0 ? [] : tables.ending.list({ limit: PAUSES_MAX }).entries) {
     if (left <= 0 || !work.canStep) break;
@@ -133,6 +134,20 @@ export function forgetSubaccount(context: GuardsContext, slot: number): void {
   for (const asset of keysOf(tallies, slot, charge)) tallies.delete({ slot, asset });
   for (const market of keysOf(trips, slot, charge)) trips.delete({ slot, market });
   forgetCycles(context, slot);
+}
+
+/** X549: a pause that a halt has interrupted begins again. Deadline time stands still for a minute, so many blocks share this work. */
+function restartPauses({ tables: { pauses }, markets, block, parameters, changes, work }: GuardsContext): void {
+  if (!changes.stopsOutlastHalts || block.timeMs >= markets.resumesAtMs()) return;
+  const tillMs = markets.resumesAtMs() - HALT_GRACE_MS + 1_000 * parameters.pauseSeconds;
+  const from = { tillMs: markets.deadlineTimeMs() + 1, slot: 0 };
+  for (const { key, value } of pauses.list({ from, limit: PAUSES_MAX }).entries) {
+    if (key.tillMs >= tillMs || !work.canStep) return;
+    work.charge(2 * ROW_WORK);
+    pauses.delete(key);
+    pauses.put({ tillMs, slot: key.slot }, value);
+    markets.guarding.setPause(key.slot, tillMs);
+  }
 }
 
 /** X123: the stops that protect a position stay. The order of ending is that of their ids. */

@@ -54,6 +54,7 @@ export const checkLoss = (store: Store, account: Account): void => checkLossAt(s
  *  the marks move. */
 export function runCheckpoints(store: Store, seconds: { readonly last: number; readonly second: number }): void {
   if (!store.context.changes.profitWaits) return;
+  extendFreeze(store);
   const [last, second] = [deadlineSecondOf(store, seconds.last), deadlineSecondOf(store, seconds.second)];
   const { accounts } = store;
   const { waitSeconds, frozenUntilMs } = store.sideTables.settings();
@@ -85,6 +86,14 @@ export function releasesOf(store: Store, account: Account): { grains: number; at
     { grains: first, atMs: Math.max(nextMs, resumesAtMs) },
     { grains: profit - first, atMs: Math.max(restMs, resumesAtMs) },
   ].filter(({ grains }) => grains > 0);
+}
+
+/** X549: a halt does not use up a freeze. */
+function extendFreeze({ context, sideTables }: Store): void {
+  if (!context.changes.stopsOutlastHalts) return;
+  const { frozenUntilMs: before } = sideTables.settings();
+  const frozenUntilMs = context.markets.stopEndOf(before);
+  if (frozenUntilMs !== before) sideTables.changeSettings({ frozenUntilMs });
 }
 
 const deadlineSecondOf = ({ context }: Store, second: number): number => Math.floor(context.markets.deadlineTimeMs(1_000 * second) / 1_000);

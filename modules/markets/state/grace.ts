@@ -28,6 +28,11 @@ export function deadlineTimeAt({ meta: { words } }: MarketsState, timeMs: number
   return timeMs < readInteger(words, MARKETS_META.graceUntilMs) ? Math.min(timeMs, readInteger(words, MARKETS_META.haltedMs)) : timeMs;
 }
 
+/** X549: a stop that ran when a halt began gets the halt's length back, in the first block after it. */
+export function stopEndOf(state: MarketsState, { untilMs, timeMs }: Readonly<Record<"untilMs" | "timeMs", number>>): number {
+  return state.changes.stopsOutlastHalts && untilMs > deadlineTimeAt(state, timeMs) ? untilMs + state.haltMs : untilMs;
+}
+
 /** Call before anything else of the first block after a halt. `lastMs` is the time of the block before. */
 export function stopDeadlineTime(state: MarketsState, { lastMs, timeMs }: Readonly<Record<"lastMs" | "timeMs", number>>): void {
   if (state.version === 1 || !state.changes.deadlinesOutlastHalts) return;

@@ -157,6 +157,7 @@ function start(
       markets.isAfterHalt = isHalt({ gapMs: context.timeMs - ledger.meta.timeMs, heartbeatMs: genesis.parameters.heartbeatMs });
       // A new chain may start long after the time of its genesis, and has no deadline yet.
       const hasPast = context.height > 1 || genesis.origin !== undefined;
+      markets.haltMs = markets.isAfterHalt && hasPast ? context.timeMs - ledger.meta.timeMs : 0;
       if (markets.isAfterHalt && hasPast) stopDeadlineTime(markets, { lastMs: ledger.meta.timeMs, timeMs: context.timeMs });
       markets.fees.beginBlock(storedTiersOf(markets));
       block.begin(context);

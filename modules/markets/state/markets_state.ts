@@ -90,6 +90,8 @@ export class MarketsState {
   readonly previousAsks = new Map<number, number>();
   /** X254: whether this block is the first after a halt of the chain. */
   isAfterHalt = false;
+  /** X500: the length of the halt that this block has ended; 0 in any other block. */
+  haltMs = 0;
   /** X64: true while the governor runs an operation of the venue. */
   isGovernorActing = false;
   /** X132: what is left of `freeOrderWorkMax` in this block or dry run. */

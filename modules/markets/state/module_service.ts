@@ -17,7 +17,7 @@ import { interruptExposure } from "./exposure.ts";
 import { FEE_PERIOD_MS } from "./fee_schedule.ts";
 import { endSale, openSaleSize, sendSale } from "./forced_sale.ts";
 import { createGoverning } from "./governing.ts";
-import { deadlineTimeAt, graceUntilMsOf } from "./grace.ts";
+import { deadlineTimeAt, graceUntilMsOf, stopEndOf } from "./grace.ts";
 import { createGuarding } from "./guarded.ts";
 import { holdingsOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
@@ -42,6 +42,7 @@ export class ModuleService implements MarketsService {
   readonly marginTerms: MarketsService["marginTerms"];
   readonly deadlineTimeMs = (timeMs = this.#parts.declared.block.timeMs): number => deadlineTimeAt(this.#state, timeMs);
   readonly resumesAtMs = (): number => graceUntilMsOf(this.#state);
+  readonly stopEndOf = (untilMs: number): number => stopEndOf(this.#state, { untilMs, timeMs: this.#parts.declared.block.timeMs });
   readonly #id: number;
   readonly #parts: ServiceParts;
   readonly #state: MarketsState;
@@ -303,9 +304,8 @@ export class ModuleService implements MarketsService {
 
   free(subaccount: number, asset: number): number {
     this.#frame.spend(1);
-    const { holdings } = this.#state;
-    const holding = this.#isOpen(subaccount) ? holdings.find(subaccount, asset) : 0;
-    return holding === 0 ? 0 : holdings.free(holding);
+    const holding = this.#isOpen(subaccount) ? this.#state.holdings.find(subaccount, asset) : 0;
+    return holding === 0 ? 0 : this.#state.holdings.free(holding);
   }
 
   takeFree(subaccount: number, asset: number, grains: number): boolean {

@@ -312,6 +312,8 @@ export interface MarketsService {
   readonly deadlineTimeMs: (timeMs?: number) => number;
   /** X500: the block time at which deadline time resumes, or has resumed, after the last halt. 0 without one. */
   readonly resumesAtMs: () => number;
+  /** X549: call it once in each `beginBlock` for a stop that lasts until a deadline time. Returns the end that the stop has from now on. */
+  readonly stopEndOf: (untilMs: number) => number;
   /** X120: the deadline time until which a subaccount is paused. */
   pausedTillMsOf(subaccount: number): number;
   /** Only for the module that offers the `fillListener`. */
@@ -324,5 +326,5 @@ export interface MarketsService {
   governing(): Governing;
 }
 
-export { ORDER_END_WORK } from "../limits.ts";
+export { HALT_GRACE_MS, ORDER_END_WORK } from "../limits.ts";
 export type { Governing };

@@ -11,7 +11,7 @@ import { convert, latestOf, numbersOf, presentTermsOf, setDecimals } from "./dec
 import { holdFeed, waitsAsFarJump } from "./far_jump_model.ts";
 
 type Context = ModuleContext<typeof oracles> & {
-  readonly venue: { isApproved(): boolean; isGuardian(): boolean; deadlineTimeMs(): number };
+  readonly venue: { isApproved(): boolean; isGuardian(): boolean; deadlineTimeMs(): number; stopEndOf(untilMs: number): number };
 };
 type FeedUser = (feed: number) => boolean;
 type Change = ValuesOf<typeof oracles.operations.setFeed>;
@@ -56,6 +56,9 @@ export const model = implement(oracles, (context: Context) => {
       const second = Number(BigInt(block.timeMs) / 1_000n);
       if (tables.terms.count === 0 || tables.clock.get({})?.second === second) return;
       tables.clock.put({}, { second });
+      for (const { key, value } of tables.farJumps.list(ALL).entries)
+        if (venue.stopEndOf(value.heldUntilMs) > value.heldUntilMs)
+          tables.farJumps.put(key, { ...value, heldUntilMs: venue.stopEndOf(value.heldUntilMs) });
       for (const feed of feeds()) advance(context, feed, second);
     },
     // FE6: execution depends only on which operations can have priority.

@@ -110,6 +110,14 @@ export function holdFeed({ tables, block, changes, emit }: Context, { feed, seco
   return "ok";
 }
 
+/** X549: a halt does not use up a hold. */
+export function extendHold({ tables, venue }: ContextWithVenue, feed: number): void {
+  const row = tables.farJumps.get({ feed });
+  if (row === undefined || row.heldUntilMs === 0) return;
+  const heldUntilMs = venue.stopEndOf(row.heldUntilMs);
+  if (heldUntilMs !== row.heldUntilMs) tables.farJumps.put({ feed }, { ...row, heldUntilMs });
+}
+
 /** X64: a flood must not keep the guardian from holding a feed. Ending a hold has no deadline. */
 export const priorityOfHold = ({ tables, venue }: ContextWithVenue, hold: Hold): Priority | undefined =>
   venue.isGuardian() && hold.seconds > 0 && isHoldValid(tables, hold) ? { key: `hold ${hold.feed}` } : undefined;

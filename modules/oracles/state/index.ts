@@ -7,7 +7,7 @@ import { oracles } from "../api.ts";
 import { decodePrices, FEEDS_MAX, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 import { setDecimals } from "./decimals.ts";
 import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
-import { computeIndex, findChangeError, holdFeed, newPricesOf, priorityOfHold, reportsOf, setFeed } from "./feed_store.ts";
+import { computeIndex, extendHold, findChangeError, holdFeed, newPricesOf, priorityOfHold, reportsOf, setFeed } from "./feed_store.ts";
 import { secondOf } from "./median.ts";
 import { isInUse, isRemoved, removeFeed } from "./removal.ts";
 import type { FeedUser, OracleService } from "./service.ts";
@@ -32,7 +32,12 @@ export const state = implement(oracles, (context: Context) => {
       const second = secondOf(timeMs);
       if (tables.terms.count === 0 || second <= (tables.clock.get({})?.second ?? 0)) return;
       tables.clock.put({}, { second });
-      for (let feed = 1; feed <= tables.terms.count; feed++) if (!isRemoved(tables, feed)) computeIndex(context, feed);
+      for (let feed = 1; feed <= tables.terms.count; feed++) {
+        if (isRemoved(tables, feed)) continue;
+        // The read counts as work, which earlier revisions must not see.
+        if (context.changes.stopsOutlastHalts && context.api.version > 1) extendHold(context, feed);
+        computeIndex(context, feed);
+      }
     },
     operations: {
       report: decoded(context, "report", ({ timeMs, prices: bytes }) => {

@@ -84,6 +84,7 @@ const handlers = implement(venue, (context: Context) => {
       isKey: () => helpers.position() >= 0,
       isGuardian,
       deadlineTimeMs: () => markets.deadlineTimeMs(),
+      stopEndOf: (untilMs: number) => markets.stopEndOf(untilMs),
       successorOf: (account: AccountId) => (tables.formerFeeAccounts.get({ account }) === undefined ? account : markets.parameters.venue),
       addWaitCondition: (condition: (typeof conditions)[number]) => conditions.push(condition),
       overtake(wouldUndo: (announced: Announced) => boolean): void {

@@ -25,6 +25,7 @@ const handlers = implement(venue, (context: Context) => {
     isKey: () => signers.positionOf(sender.id) >= 0,
     isGuardian: () => signers.isGuardian(sender.id),
     deadlineTimeMs: () => markets.deadlineTimeMs(),
+    stopEndOf: (untilMs: number) => markets.stopEndOf(untilMs),
     successorOf: (account) => (tables.formerFeeAccounts.has({ account }) ? markets.parameters.venue : account),
     addWaitCondition: (mustWait) => void announcements.waitConditions.push(mustWait),
     overtake(wouldUndo) {

@@ -16,6 +16,8 @@ export interface VenueService {
   isGuardian(): boolean;
   /** The markets' deadline time (X500), for a period in which the guardian must act. Also valid in hooks and queries. */
   deadlineTimeMs(): number;
+  /** The markets' `stopEndOf` (X549), for a stop by the guardian. */
+  stopEndOf(untilMs: number): number;
   /** The fee account if this one has been that before, or else this one (X330). */
   successorOf(account: AccountId): AccountId;
   /** Call while the module is created. */

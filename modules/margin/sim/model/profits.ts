@@ -26,6 +26,8 @@ export function noteLoss(model: Model, account: Account, equity = equityOf(accou
 export function runCheckpoints(model: Model, blockSecond: number): void {
   const { store, context } = model;
   if (!context.changes.profitWaits) return;
+  const frozenUntilMs = context.markets.stopEndOf(store.frozenUntilMs ?? 0);
+  if (frozenUntilMs > (store.frozenUntilMs ?? 0)) store.set(store, { frozenUntilMs });
   const [before = 0, second = 0] = [store.second, blockSecond].map((each) =>
     Math.floor(context.markets.deadlineTimeMs(1_000 * each) / 1_000),
   );
