@@ -38,7 +38,7 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
   for (const name of names) choose(name);
   let terms: PlanTerms | undefined;
   const entries = [];
-  for (const { api, planDraft, planDefaults } of chosen.values()) {
+  for (const { api, planDraft, planPresent, planDefaults } of chosen.values()) {
     const [active, latest] = [versionOf(api.name), (declaredVersionsOf(api).at(-1) as ModuleApi).version];
     const isRevision = REVISION_MODULES.includes(api);
     if (isRevision && active === latest) throw usageFailure(`the chain has revision ${latest} already, the latest of this release`);
@@ -49,7 +49,8 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
     const version = isRevision || api.legacy !== undefined ? next : plannedVersionOf(api, active);
     const present = active === version && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
     const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
-    const draft = (await planDraft?.(choice)) ?? present?.parameters ?? (isRevision ? revisionParametersOf(list) : empty);
+    const kept = present && (planPresent?.(present.parameters as Readonly<Record<string, unknown>>) ?? present.parameters);
+    const draft = (await planDraft?.(choice)) ?? kept ?? (isRevision ? revisionParametersOf(list) : empty);
     const hasGaps = planDefaults !== undefined && Object.values(draft as object).includes(null);
     if (hasGaps) terms ??= planTermsOf(answered(await rpcOf(choice).genesis(), choice).genesis);
     const filled = hasGaps && terms !== undefined ? withDefaults(draft as object, defaultParametersOf({ planDefaults }, terms)) : draft;
