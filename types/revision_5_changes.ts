@@ -33,4 +33,9 @@ export const REVISION_5_CHANGES = {
   },
 
   // Orders and programs.
+  paymentsAskedFor: {
+    revision: 5,
+    modules: ["programs", "rollups"],
+    without: "A payment that a caller sends by mistake stays in the program for good, unless its method refuses it.",
+  },
 } as const;

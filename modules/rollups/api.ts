@@ -245,7 +245,8 @@ export const rollups = defineModule({
     badTerms: "Give at least the chain's minimum bond and period, a forceMs from 1, and a rate from 1,000,000 fuel a second.",
     rollupNotFound: "No rollup has this number. See the list of rollups.",
     badFuel: "Give each call 50,000 to 10,000,000 fuel.",
-    badMethod: "Name a method by letters, digits and _. Only the chain calls init, onTimer and _start.",
+    badMethod:
+      "Name a method by letters, digits and _. Only the chain calls init, onTimer and _start. A deposit needs a method that takes a payment.",
     wrongBatch: "Batches are posted in order. Read the rollup's next number; this batch or another may have been posted already.",
     badBatch: `Post at least one entry: up to ${BATCH_ENTRIES_MAX} that wait in the inbox, and whole calls of ${CALL_BYTES} bytes.`,
     badTime: "Give the batch a time that is not before the last batch's, not after the block's, and not more than forceMs old.",

@@ -45,7 +45,8 @@ const LOOPS: Readonly<Record<string, readonly [string, string, number]>> = {
 };
 
 const codeOf = ([names, turn, turns]: (typeof LOOPS)[string]): Uint8Array =>
-  assemble(`import input; import ${names.replaceAll(" ", "; import ")}; ${SETUP}; func onTimer export; end_func
+  assemble(`import input; import payment; import ${names.replaceAll(" ", "; import ")}; ${SETUP}; func onTimer export; end_func
+    func fund export; ${push(0)}; call payment; drop; end_func
     func run export local i32; ${push(4, 4)}; call input; drop
     loop; ${turn}; local.get 0; ${push(1)}; i32.add; local.tee 0; ${push(turns)}; i32.lt_u; br_if 0; end; end_func`);
 
@@ -55,7 +56,7 @@ function measure(
   code: Uint8Array,
   { calls, ...terms }: CallTerms & { readonly calls: number },
 ): Figures {
-  const funding = callOf(name, { method: "run", fuel: 1e7, asset: USD, amount: BigInt(1_000 * DOLLAR), ...terms });
+  const funding = callOf(name, { method: "fund", fuel: 1e7, asset: USD, amount: BigInt(1_000 * DOLLAR), ...terms });
   fixture.run([], 1_000);
   fixture.must(...[...uploadsOf(code), installOf(code), creationOf(name, code), funding].map((slots): Plan => ["alice", slots]));
   let [number, fuel] = [0, 0];

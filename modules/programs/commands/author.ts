@@ -1,6 +1,6 @@
 /** `sealstone program new` and `build`. Neither needs a node. */
 
-import { lstatSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { lstatSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type Command, Option } from "commander";
 import { sha256 } from "../../../crypto/hashes.ts";
@@ -10,7 +10,7 @@ import { toHex } from "../../../types/bytes.ts";
 import { prepare } from "../vm/prepare.ts";
 import { Refusal } from "../wire/wasm/binary.ts";
 import { CARGO_BUILD, CARGO_FILE, RUST_TARGET } from "./code_file.ts";
-import { compileProgram, findCompiler, INSTALL_COMPILER } from "./compiler.ts";
+import { compileProgram, findCompiler, INSTALL_COMPILER, readGuestFile } from "./compiler.ts";
 
 const TEMPLATES = ["counter", "escrow", "vault", "capped-call", "keeper"];
 const SOURCE_FILE = "program.ts";
@@ -39,10 +39,7 @@ export function addAuthorCommands(group: Command): void {
     .action(buildProgram);
 }
 
-/** The files end in .as here, so that no tool takes them for TypeScript. */
 export const readGuestSource = (name: string): string => readGuestFile(`${name.replace("-", "_")}.as`);
-
-const readGuestFile = (path: string): string => readFileSync(new URL(`../guest/${path}`, import.meta.url), "utf8");
 
 /** The library is copied, so that the same source gives the same code after an update of this package. */
 function writeProgram(directory: string, { example, rust, json }: JsonChoice & { readonly example: string; readonly rust?: true }): void {

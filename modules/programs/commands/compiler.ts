@@ -1,5 +1,6 @@
 /** VM24: compiles AssemblyScript into a program. The compiler is an optional peer dependency. */
 
+import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CommandFailure, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
@@ -12,6 +13,7 @@ import { type Bytes, join, Reader, SECTION, signed, sized, vector, writeModule }
 import { MEMORY_BYTES } from "../wire/wasm/limits.ts";
 import { readSections, readSegment } from "../wire/wasm/module_reader.ts";
 import { OP } from "../wire/wasm/opcodes.ts";
+import { type AssemblyScript, checkArithmetic, RUNTIME_NAME } from "./checked_arithmetic.ts";
 
 export const INSTALL_COMPILER = installCommandOf([{ name: "assemblyscript" }]);
 
@@ -28,9 +30,11 @@ interface Compiler {
   ): Promise<{ readonly error: Error | null; readonly stderr: { toString(): string } }>;
 }
 
-/** The stub runtime never frees, which suits a memory that lasts for one call. */
+/** The files end in .as here, so that no tool takes them for TypeScript. */
+export const readGuestFile = (path: string): string => readFileSync(new URL(`../guest/${path}`, import.meta.url), "utf8");
+
 const OPTIONS = [
-  ...["--runtime", "stub", "--exportStart", START_EXPORT, "--importMemory", "--noExportMemory", "--use", "abort=abortProgram"],
+  ...["--runtime", RUNTIME_NAME, "--exportStart", START_EXPORT, "--importMemory", "--noExportMemory", "--use", "abort=abortProgram"],
   ...["--optimizeLevel", "3", "--shrinkLevel", "1", "--noColors", "--outFile", "program.wasm"],
 ];
 
@@ -41,9 +45,11 @@ export async function compileProgram(file: string, readSource = readSourceFile):
     throw new CommandFailure("environment", `the AssemblyScript compiler is not installed; run "${INSTALL_COMPILER}"`);
   }
   const compiler = (await import(pathToFileURL(found).href)) as Compiler;
+  checkArithmetic((await import(new URL("assemblyscript.js", pathToFileURL(found)).href)) as AssemblyScript);
   let code: Uint8Array | undefined;
   const { error, stderr } = await compiler.main([basename(file), "--baseDir", dirname(resolve(file)), ...OPTIONS], {
-    readFile: (name, baseDirectory) => readSource(resolve(baseDirectory, name)) ?? null,
+    readFile: (name, baseDirectory) =>
+      name === `${RUNTIME_NAME}.ts` ? readGuestFile("runtime.as") : (readSource(resolve(baseDirectory, name)) ?? null),
     writeFile(_, contents) {
       if (typeof contents !== "string") code = contents;
     },

@@ -3,7 +3,7 @@
  *  to `target` times. The program pays for the subaccount and for each further timer, so create it with a payment in the fee asset. */
 
 import { Account, Amount, balance, caller, cancelTimer, check, depositMargin, emit, get, grainOf, health, input, key } from "./sealstone";
-import { now, openSubaccount, output, outputText, put, refusePayment, setAgent, setTimer, transfer, U128 } from "./sealstone";
+import { now, openSubaccount, output, outputText, payment, put, refusePayment, setAgent, setTimer, transfer, U128 } from "./sealstone";
 import { withdrawMargin, Writer } from "./sealstone";
 
 const SUBACCOUNT: u16 = 0;
@@ -47,6 +47,7 @@ status() -> (reserve: amount, equity: amount, maintenance: amount)`);
 }
 
 export function init(): void {
+  payment();
   const given = input();
   const keeper = new Keeper(caller(), given.u32(), given.u64(), given.u64(), given.u32());
   check(keeper.floorPercent >= 100 && keeper.targetPercent >= keeper.floorPercent, "give a floor from 1, and a target from the floor");
@@ -64,6 +65,7 @@ export function setTrader(): void {
 
 /** Takes a payment for the reserve, or in the fee asset for the timers. */
 export function fund(): void {
+  payment();
   Keeper.loadForOwner();
 }
 

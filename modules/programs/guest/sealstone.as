@@ -1,6 +1,6 @@
 /** What a Sealstone program imports. This is AssemblyScript, which `sealstone program build` compiles.
  *
- *  Every call starts with an empty memory: only cells last. A call that fails is undone as a whole. */
+ *  Every call starts with a memory of zeros: only cells last. A call that fails is undone as a whole. An integer that overflows fails it. */
 
 @external("env", "input") declare function hostInput(to: usize, room: i32): i32;
 @external("env", "output") declare function hostOutput(from: usize, length: i32): void;
@@ -161,6 +161,7 @@ export type Account = Bytes32;
   u16(value: u16): Writer { store<u16>(this.extend(2), value); return this; }
   u32(value: u32): Writer { store<u32>(this.extend(4), value); return this; }
   u64(value: u64): Writer { store<u64>(this.extend(8), value); return this; }
+  i64(value: i64): Writer { return this.u64(u64(value)); }
   u128(value: U128): Writer { return this.u64(value.low).u64(value.high); }
   amount(value: Amount): Writer { return this.u32(value.asset).u128(value.units); }
   bytes32(value: Bytes32): Writer { memory.copy(this.extend(32), addressOf(value), 32); return this; }
@@ -259,13 +260,13 @@ export function remove(key: Bytes32): void {
 
 // Money
 
-/** What came with the call. It is already part of the balance. */
+/** What came with the call. It is already part of the balance. Only a method that calls this takes a payment. */
 export function payment(): Amount {
   const units = new U128();
   return new Amount(hostPayment(addressOf(units)), units);
 }
 
-/** Call this in every method that expects no money, or a caller's mistake is lost in the program. */
+/** Fails a call with a payment. Chains before revision 5 do not refuse one by themselves. */
 export function refusePayment(): void {
   check(payment().units.isZero, "this method takes no payment");
 }

@@ -124,6 +124,7 @@ class Model {
     if (prepared === undefined) return "codeNotFound";
     const runs = prepared.methods.includes("init");
     if (runs ? fuel < prepared.fuelMin : input.length > 0) return runs ? "badFuel" : "noMethod";
+    if (this.#context.changes.paymentsAskedFor && creation.amount > 0n && !prepared.payable.includes("init")) return "trapped";
     bank.take({ amount: parameters.deposit });
     const record = { code, deployer: sender.id, deposit: parameters.deposit, height: block.height, timerMs: 0, cells: 0, name };
     tables.instances.put({ program }, record);
@@ -141,6 +142,7 @@ class Model {
     if (prepared === undefined) return "programNotFound";
     if (method === "init" || method === "onTimer" || !prepared.methods.includes(method)) return "noMethod";
     if (call.fuel < prepared.fuelMin) return "badFuel";
+    if (this.#context.changes.paymentsAskedFor && amount > 0n && !prepared.payable.includes(method)) return "trapped";
     if (amount > 0n) this.#fund(program, call.asset, amount);
     const { result, output, fuelUsed } = this.#run(prepared, call, sender.id);
     if (result === "ok")

@@ -5,7 +5,7 @@ import { concatBytes, fromHex } from "../../../types/bytes.ts";
 import { t } from "../../../types/schema/index.ts";
 import { assemble } from "../vm/assembler.ts";
 
-const [STEP_BYTES, DATA_AT, RESULT_BYTES, RESULTS_AT, KEY_AT] = [128, 16, 80, 8_192, 16_384];
+const [STEP_BYTES, DATA_AT, RESULT_BYTES, RESULTS_AT, KEY_AT, PAYMENT_AT] = [128, 16, 80, 8_192, 16_384, 16_448];
 /** The most bytes that a step passes to the host. */
 export const STEP_DATA_BYTES_MAX = STEP_BYTES - DATA_AT;
 /** The first byte of the keys of the four storage slots that hold the timer's steps. */
@@ -34,7 +34,7 @@ const BODIES = {
 const KINDS = Object.keys(BODIES);
 
 const TEXT = `
-${["input", "output", "abort", "now", "emit", "get", "put", "balance", "transfer", "query", "operate", "setTimer"].map((name) => `import ${name}`).join("\n")}
+${["input", "output", "abort", "payment", "now", "emit", "get", "put", "balance", "transfer", "query", "operate", "setTimer"].map((name) => `import ${name}`).join("\n")}
 func dive; call dive; end_func
 func step param i32 i32
 ${Object.values(BODIES)
@@ -49,7 +49,8 @@ func steps param i32 local i32
   end; end
   i32.const ${RESULTS_AT}; local.get 0; i32.const ${RESULT_BYTES}; i32.mul; call output
 end_func
-func run export; i32.const 0; i32.const 4096; call input; i32.const ${STEP_BYTES}; i32.div_u; call steps; end_func
+func run export; i32.const ${PAYMENT_AT}; call payment; drop
+  i32.const 0; i32.const 4096; call input; i32.const ${STEP_BYTES}; i32.div_u; call steps; end_func
 func init export; call run; end_func
 func onTimer export
 ${[0, 1, 2, 3].map((at) => `i32.const ${KEY_AT}; i32.const ${TIMER_KEY + at}; i32.store; i32.const ${KEY_AT}; i32.const ${64 * at}; call get`).join("\n")}

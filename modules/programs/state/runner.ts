@@ -53,6 +53,7 @@ export class Runner {
     const hasInit = code.methods.includes("init");
     if (!hasInit && creation.input.length > 0) return "noMethod";
     if (hasInit && !isEnough(creation.fuel, code)) return "badFuel";
+    if (this.#refusesPayment(code, { ...creation, method: "init" }, report)) return "trapped";
     const { deposit } = parameters;
     bank.take({ amount: deposit });
     tables.instances.put({ program }, { code: hash, deployer: sender.id, deposit, height: block.height, timerMs: 0, cells: 0, name });
@@ -70,6 +71,7 @@ export class Runner {
     const code = this.#codes.get(instance.code) as Prepared;
     if (RESERVED_METHODS.includes(method) || !code.methods.includes(method)) return "noMethod";
     if (!isEnough(call.fuel, code)) return "badFuel";
+    if (this.#refusesPayment(code, call, report)) return "trapped";
     const caller = sender.id;
     this.#pay(program, call);
     const result = this.#run(code, call, caller, report);
@@ -96,6 +98,13 @@ export class Runner {
       buckets.draw("timers", report.fuelUsed);
       emit.timerRan({ program, dueMs: atMs, fuelUsed: report.fuelUsed, isOk });
     }
+  }
+
+  /** VM25 */
+  #refusesPayment({ payable }: Prepared, { method, amount }: Pick<Call, "method" | "amount">, report: Report): boolean {
+    if (amount === 0n || payable.includes(method) || !this.#context.changes.paymentsAskedFor) return false;
+    report.message = "this method takes no payment";
+    return true;
   }
 
   #run(code: Prepared, call: Call, caller: AccountId | undefined, report: Report): "ok" | "trapped" | "depositAbove" {

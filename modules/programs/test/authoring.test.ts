@@ -89,7 +89,7 @@ t.test(
 
 const LIBRARY_USER = `import * as s from "./sealstone";
 const TEXTS = [${Array.from({ length: 100 }, (_, at) => `"text ${at}"`)}];
-export function init(): void {}
+export function init(): void { s.payment(); }
 export function text(): void { s.outputText(TEXTS[s.input().u8()]); }
 export function verify(): void {
   const given = s.input();
@@ -110,7 +110,7 @@ export function trade(): void {
 }
 export function undo(): void {
   const spot = s.market(${SPOT})!;
-  const row = new s.Writer(128).u64(s.positionSize(0, ${BTC})).u64(s.freeGrains(1, ${USD})).u64(spot.base).u64(spot.lot).u64(spot.bid);
+  const row = new s.Writer(128).i64(s.positionSize(0, ${BTC})).u64(s.freeGrains(1, ${USD})).u64(spot.base).u64(spot.lot).u64(spot.bid);
   const codes = s.cancelOrder(1, ${SPOT}, 2) | s.withdrawGrains(1, ${USD}, 50_000_000) | s.closeSubaccount(1);
   s.output(row.u64(codes));
 }`;
@@ -136,4 +136,64 @@ t.test("VM24: the library's arithmetic, signatures and orders work, in a program
   const { output } = eventsOf(outcomes[1]).at(-1);
   // The bid holds 45 USD and its fee.
   t.same([...new BigInt64Array(output.slice().buffer)].map(Number), [-30, 4_979_750, COIN, 10_000, 9_000, 0]);
+});
+
+t.test("VM24: memory that `sort` has freed is not used again, so a key and a cell hold only what was written", { skip }, async (t) => {
+  const { call } = openProgram(
+    await compileText(`import * as s from "./sealstone";
+export function go(): void {
+  const numbers = new Array<u64>();
+  for (let at = 0; at < 64; at++) numbers.push(u64.MAX_VALUE - u64((at * 37) % 64));
+  numbers.sort();
+  const first = s.key("paid");
+  s.output(new s.Writer(128).bytes32(first).zeros(64).u8(u8(numbers[0])).u8(u8(numbers[63])));
+}
+export function grow(): void { while (true) heap.free(heap.alloc(4096)); }`),
+  );
+  t.same(call("go").output, concatBytes([asciiBytes("paid"), new Uint8Array(92), Uint8Array.of(192, 255)]));
+  t.equal(call("grow").message, "the call's memory is full");
+});
+
+/** Each method computes with two operands of one type, and BigInt is the model. */
+const OPERATORS = {
+  "x = x + y": (x, y) => x + y,
+  "x -= y": (x, y) => x - y,
+  "x *= y": (x, y) => x * y,
+  "x = x ** y": (x, y) => (y < 0n ? undefined : x ** (y > 99n ? 98n + (y % 2n) : y)),
+  "x = -x": (x) => -x,
+  "x++": (x) => x + 1n,
+  "y = x--; x = y": (x, _, fits) => (fits(x - 1n) ? x : undefined),
+  "x = --y": (_, y) => y - 1n,
+  "x = unchecked(x + y)": (x, y, _, wrap) => wrap(x + y),
+};
+
+t.test("VM24: an integer of any type either has the exact result, or fails the call", { skip }, async (t) => {
+  const types = ["u8", "i16", "u32", "i64", "u64"];
+  const methods = types.flatMap((type) =>
+    Object.keys(OPERATORS).map(
+      (text, at) => `export function ${type}_${at}(): void {
+  const given = s.input(); let x = ${type}(given.u64()); let y = ${type}(given.u64()); ${text}; s.output(new s.Writer().u64(u64(x))); }`,
+    ),
+  );
+  const owed = "export function owed(): void { s.output(new s.Writer().u128(new s.U128(s.input().i64()))); }";
+  const { call } = openProgram(await compileText(['import * as s from "./sealstone";', ...methods, owed].join("\n")));
+  const inputOf = (...values) => ({ input: new Uint8Array(BigInt64Array.from(values).buffer) });
+  for (const type of types) {
+    const bits = Number(type.slice(1));
+    const wrap = (value) => (type[0] === "i" ? BigInt.asIntN(bits, value) : BigInt.asUintN(bits, value));
+    const fits = (value) => wrap(value) === value;
+    const [half, root] = [2n ** BigInt(bits - 1), 2n ** BigInt(bits / 2)];
+    const values = [0n, 1n, 2n, 3n, -1n, -2n, BigInt(bits - 1), root - 1n, root, half - 1n, half].map(wrap);
+    for (const [at, [text, model]] of Object.entries(OPERATORS).entries()) {
+      const pairs = values.flatMap((x) => values.map((y) => [x, y]));
+      const results = pairs.map((pair) => call(`${type}_${at}`, inputOf(...pair)));
+      const exact = pairs.map(([x, y]) => model(x, y, fits, wrap));
+      t.strictSame(
+        results.map(({ ok, output, message }) => (ok ? wrap(new BigInt64Array(output.slice().buffer)[0]) : message)),
+        exact.map((value) => (value !== undefined && fits(value) ? value : "an integer does not fit its type")),
+        `${type}: ${text}`,
+      );
+    }
+  }
+  t.same([call("owed", inputOf(5n)).ok, call("owed", inputOf(-5n)).ok], [true, false], "a negative number becomes no amount");
 });

@@ -7,10 +7,13 @@ import { INSTANCE_FUEL } from "../wire/wasm/limits.ts";
 import { type ParsedModule, readModule } from "../wire/wasm/module_reader.ts";
 import { engine } from "./engine.ts";
 import { instrument } from "./instrumenter.ts";
+import { payableOf } from "./payable.ts";
 
 export interface Prepared {
   /** The exports but for `_start`. */
   readonly methods: readonly string[];
+  /** VM25: those that take a payment. */
+  readonly payable: readonly string[];
   readonly codeBytes: number;
   /** VM5: what a call costs before its first instruction. */
   readonly fuelMin: number;
@@ -30,7 +33,10 @@ export function prepareUnder(code: Uint8Array, rules: Rules): Preparation {
     if (!engine.validate(code)) refuse("the code is not valid WebAssembly");
     const module = new engine.Module(instrument(parsed));
     const methods = parsed.exports.map(({ name }) => name).filter((name) => name !== START_EXPORT);
-    return { ok: true, program: { methods, codeBytes: code.length, fuelMin: instanceFuelOf(parsed) + code.length, module } };
+    return {
+      ok: true,
+      program: { methods, payable: payableOf(parsed), codeBytes: code.length, fuelMin: instanceFuelOf(parsed) + code.length, module },
+    };
   } catch (error) {
     if (error instanceof Refusal) return { ok: false, reason: error.message };
     throw error;

@@ -74,6 +74,7 @@ export function send(context: Context, { rollup, ...call }: Input<"send">) {
   if (!isCallFuel(call.fuel)) return "badFuel";
   if (!isCallable(call.method)) return "badMethod";
   const { asset, amount } = call;
+  if (amount > 0n && context.changes.paymentsAskedFor && takesNoPayment(context, record.code, call.method)) return "badMethod";
   if (amount > 0n) {
     bank.take({ asset, amount });
     const { held, deposited, exited } = tables.escrows.get({ rollup, asset }) ?? { held: 0n, deposited: 0n, exited: 0n };
@@ -81,6 +82,12 @@ export function send(context: Context, { rollup, ...call }: Input<"send">) {
   }
   tables.rollups.put({ rollup }, enqueueWithKey(context, rollup, record, { ...call, sender: context.sender.id }));
   return "ok";
+}
+
+/** VM25. A call of a method that does not exist fails in the rollup, which refunds it. */
+function takesNoPayment({ programs }: Context, code: string, method: string): boolean {
+  const program = programs.codeOf(code);
+  return program?.methods.includes(method) === true && !program.payable.includes(method);
 }
 
 export function post(context: Context, input: Input<"batch">) {

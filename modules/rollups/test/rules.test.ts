@@ -382,3 +382,14 @@ t.test("OR10: a backlog of records is freed over several blocks, and queries pag
   t.match(chain.queries.status({}), { rollups: 1, staked: 300n * 1_600n + 100n });
   t.match(chain.queries.list({ from: 0 }).rollups, [{ rollup: 1, chainId: chain.ledger.chainId, claimed: 301 }]);
 });
+
+t.test("OR3, VM25: from revision 5, the inbox refuses a deposit for a method that never asks for it", async (t) => {
+  const resultsAt = (revision) => {
+    const fixture = new RollupFixture({ revision });
+    return ["deposit", "touch"].map((method) => fixture.send("user", method, { amount: 5n }));
+  };
+  t.same([4, 5].map(resultsAt), [
+    ["ok", "ok"],
+    ["ok", "badMethod"],
+  ]);
+});

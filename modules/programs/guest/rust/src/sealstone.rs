@@ -96,7 +96,7 @@ pub fn payment() -> (u32, u128) {
     (asset, amount)
 }
 
-/// A payment has arrived before the method runs, so a method that expects none must refuse it.
+/// Fails a call with a payment. From revision 5, the chain does so for a method that never calls `payment`.
 pub fn refuse_payment() {
     check(payment().1 == 0, "this method takes no payment");
 }
