@@ -385,7 +385,7 @@ t.test("OR10: a backlog of records is freed over several blocks, and queries pag
 
 t.test("OR3, VM25: from revision 5, the inbox refuses a deposit for a method that never asks for it", async (t) => {
   const resultsAt = (revision) => {
-    const fixture = new RollupFixture({ revision });
+    const fixture = new Fixture({ revision });
     return ["deposit", "touch"].map((method) => fixture.send("user", method, { amount: 5n }));
   };
   t.same([4, 5].map(resultsAt), [
