@@ -7,7 +7,7 @@ import "./codecs.ts";
 import { hashPair } from "../crypto/hashes.ts";
 import type { BlockHeader } from "../types/blocks/block.ts";
 import { bytesEqual, compareBytes, concatBytes, fromHex } from "../types/bytes.ts";
-import type { AccountId } from "../types/ids.ts";
+import type { AccountId, StateRoot } from "../types/ids.ts";
 import { type Leaf, type Proof, proofCodec, TREE_DEPTH } from "./account_proof_codec.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
@@ -38,6 +38,29 @@ export type ProvenAccount =
 /** Byte offsets of a record's fields. */
 const AT = { asset: 32, next: 40, debitsPending: 64, debitsPosted: 80, creditsPosted: 112 } as const;
 
+const PENDING_AT = { nonce: 32, index: 40, state: 44 } as const;
+const PENDING_STATE_OPEN = 1;
+
+/** L9: the positions of the tables in the state root. */
+const FIELDS = { accounts: 0, pendings: 2 } as const;
+
+/** Whether the proof shows that this pending transfer was not posted, voided or expired in the state with this root. */
+export function provesOpenPending(
+  { payer, nonce, index }: { readonly payer: AccountId; readonly nonce: number; readonly index: number },
+  { root, proof }: { readonly root: StateRoot; readonly proof: Uint8Array },
+): boolean {
+  const decoded = proofCodec.decode(proof);
+  const [leaf] = decoded.ok ? decoded.value.records : [];
+  if (!decoded.ok || leaf === undefined || !bytesEqual(rootFrom(leaf, decoded.value, FIELDS.pendings), fromHex(root))) return false;
+  const { record } = leaf;
+  return (
+    bytesEqual(record.subarray(0, 32), fromHex(payer)) &&
+    viewOf(record).getBigUint64(PENDING_AT.nonce, true) === BigInt(nonce) &&
+    uint32At(record, PENDING_AT.index) === index &&
+    uint32At(record, PENDING_AT.state) === PENDING_STATE_OPEN
+  );
+}
+
 /** Verifies an account's proof. `trust`: the chain id that you know, and the validators of the genesis that hashes to it. */
 export function verifyAccount(
   { account, asset, certified }: { readonly account: AccountId; readonly asset: number; readonly certified?: CertifiedAccount | undefined },
@@ -50,7 +73,7 @@ export function verifyAccount(
   const proof = proofCodec.decode(certified.proof);
   if (!proof.ok) return refuse("malformedProof");
   const root = fromHex(header.executedRoot);
-  if (!proof.value.records.every((leaf) => bytesEqual(rootFrom(leaf, proof.value), root))) return refuse("wrongRoot");
+  if (!proof.value.records.every((leaf) => bytesEqual(rootFrom(leaf, proof.value, FIELDS.accounts), root))) return refuse("wrongRoot");
   const found = findAccount(proof.value.records, concatKey(account, asset));
   return typeof found === "string" ? refuse(found) : { ok: true, available: found.available, header };
 }
@@ -92,7 +115,7 @@ function availableIn(record: Uint8Array): bigint {
 
 /** Hashes a record up to the state root: through the smallest full tree, the padding to the list's limit, the length, and the other
  *  tables. */
-function rootFrom({ slot, record, siblings }: Leaf, { count, stateSiblings }: Proof): Uint8Array {
+function rootFrom({ slot, record, siblings }: Leaf, { count, stateSiblings }: Proof, field: number): Uint8Array {
   const part = (at: number): Uint8Array => hashPair(record.subarray(at, at + 32), record.subarray(at + 32, at + 64));
   let root = hashPair(part(0), part(64));
   for (const [level, sibling] of siblings.entries()) root = (slot >>> level) & 1 ? hashPair(sibling, root) : hashPair(root, sibling);
@@ -103,7 +126,10 @@ function rootFrom({ slot, record, siblings }: Leaf, { count, stateSiblings }: Pr
   }
   const length = new Uint8Array(32);
   new DataView(length.buffer).setUint32(0, count, true);
-  return stateSiblings.reduce(hashPair, hashPair(root, length));
+  return stateSiblings.reduce(
+    (node, sibling, level) => ((field >>> level) & 1 ? hashPair(sibling, node) : hashPair(node, sibling)),
+    hashPair(root, length),
+  );
 }
 
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

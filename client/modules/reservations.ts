@@ -2,13 +2,16 @@
 
 import { type AccountId, parseHash, type TransactionHash } from "../../types/ids.ts";
 import { rekey } from "../../types/modules/rekey.ts";
+import { accountRoute } from "../../types/rpc/chain.ts";
 import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
+import { provesOpenPending } from "../account_proof.ts";
 import type { LightClient } from "../light_client.ts";
 import { isUnsigned, type PendingName } from "../operations.ts";
+import type { Rpc } from "../rpc.ts";
 import type { Client } from "./client.ts";
-import { readCurrent } from "./consistency.ts";
+import { type Reading, readCurrent } from "./consistency.ts";
 import { checkKeys, inputError, orThrow } from "./errors.ts";
-import { fail, withAdvice } from "./failures.ts";
+import { fail, unanswered, withAdvice } from "./failures.ts";
 import type { Session } from "./session.ts";
 
 export interface ReservationQuery {
@@ -26,8 +29,8 @@ export interface Reservation extends PendingName {
   readonly expiresAtMs: number;
 }
 
-/** Proves that a transaction has reserved funds for this client's account, and returns the terms. It does not say whether the reservation
- *  has been posted or voided since, so accept each one once. Throws ClientError, with "badInput" if it is no such reservation. */
+/** Proves that a transaction has reserved funds for this client's account, and that they are still reserved. Returns the
+ *  terms. Throws ClientError, with "badInput" if it is no such reservation or has ended. */
 export async function verifyReservation(client: Client, query: ReservationQuery): Promise<Reservation> {
   checkKeys(query, ["hash", "index", "signal"], "verifyReservation(client, { hash })");
   const { index = 0, signal } = query;
@@ -45,7 +48,32 @@ export async function verifyReservation(client: Client, query: ReservationQuery)
   // Rent would end it after 180 days, and only a node's word says that a chain has no rent.
   if (reference === 0) throw inputError("The reservation names no expiry. The payer must give it a `timeToLiveMs` above 0.");
   const payer = await accountOfKey(client, payload.sender, { minHeight: header.height, signal });
-  return { payer, nonce: payload.nonce, index, asset, amount, expiresAtMs: header.timeMs + reference };
+  const reservation = { payer, nonce: payload.nonce, index, asset, amount, expiresAtMs: header.timeMs + reference };
+  const state = await readCurrent(session, { signal }, (node, { light, minHeight }) =>
+    proveOpen(reservation, { rpc: node.rpc, light, minHeight: Math.max(minHeight, header.height), signal }),
+  );
+  const { isOpen, timeMs } = orThrow(state, { what: "The reservation's state could not be proven" });
+  // Its time also runs during a halt, when no block says so.
+  if (reservation.expiresAtMs <= Math.max(timeMs, Date.now())) throw inputError("The reservation has expired.");
+  if (!isOpen) throw inputError("The node says that the reservation has been posted or voided.");
+  return reservation;
+}
+
+/** Only `isOpen: true` is proven. A node can deny a reservation, but cannot revive one. */
+async function proveOpen(
+  { payer, nonce, index, asset }: Reservation,
+  { rpc, light, minHeight, signal }: Reading & { readonly rpc: Rpc; readonly signal: AbortSignal | undefined },
+) {
+  const shown = await rpc.call(accountRoute, { id: payer, asset, pendingNonce: nonce, pendingIndex: index, fast: 1 }, { signal });
+  if (!shown.ok) return unanswered(shown);
+  const { pendingProof: proof, header, certificate } = shown.value;
+  if (proof === undefined) return fail("malformedProof", "The node does not prove pending transfers. Ask its operator to upgrade it.");
+  if (header === null || certificate === null) return fail("behind");
+  const certified = await light.verifyStateRoot({ header, certificate });
+  if (!certified.ok) return withAdvice(certified);
+  if (certified.header.executedHeight < minHeight) return fail("behind");
+  if (proof !== null && !provesOpenPending({ payer, nonce, index }, { root: certified.value, proof })) return fail("wrongRoot");
+  return { ok: true, isOpen: proof !== null, timeMs: certified.header.timeMs } as const;
 }
 
 async function proveTransaction(light: LightClient, hash: TransactionHash) {

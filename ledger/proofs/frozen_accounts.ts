@@ -3,11 +3,13 @@
  *  follows the frozen links, so accounts that were opened or closed since do not count. */
 
 import { type AccountId, Height, type StateRoot } from "../../types/ids.ts";
+import { writeInteger } from "../bank/amounts.ts";
+import type { PendingStore } from "../bank/pending_store.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { FrozenModules } from "../modules/reader.ts";
-import { ACCOUNT, ID_WORDS } from "../tables/record_layout.ts";
-import { recordOffset } from "../tables/record_table.ts";
+import { ACCOUNT, ID_WORDS, idWords, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
+import { type FrozenTable, recordOffset } from "../tables/record_table.ts";
 import { type AccountRecord, accountProofCodec, decodeAccountRecord } from "./account_proof.ts";
 import { freezeModules } from "./frozen_modules.ts";
 import { rootOfMetaSide } from "./state_root.ts";
@@ -28,6 +30,14 @@ export interface FrozenAccounts {
     readonly record: AccountRecord | undefined;
     readonly proof: Uint8Array;
   };
+  /** L10: the record of a pending transfer with its path to `root`. Undefined unless it was open then, and still is. */
+  provePending(name: PendingQuery): Uint8Array | undefined;
+}
+
+export interface PendingQuery {
+  readonly payer: AccountId;
+  readonly nonce: number;
+  readonly index: number;
 }
 
 /** Call between blocks: the state's root is `root`. */
@@ -37,10 +47,13 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
   state.root();
   const table = accounts.table.freeze();
   const { hashPair } = state;
+  const pendingTable = state.pendings.table.freeze();
   const services = new Map(state.modules.map(({ api, store }) => [api.name, store.freeze?.()]));
   const { senders, pendings, assets, meta, builders, markets } = state.fields;
   // The account table is the container's first field, so its siblings are all to the right.
   const stateSiblings = [senders, hashPair(pendings, assets), rootOfMetaSide(state.fields, hashPair)];
+
+  const pendingSiblings = [assets, hashPair(state.fields.accounts, senders), ...stateSiblings.slice(2)];
 
   /** The slot of the greatest frozen key below `key`. */
   function predecessor(key: Uint32Array): number {
@@ -59,7 +72,10 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
 
   return {
     height: Height.of(state.meta.height),
-    count: [...services.values(), ...state.tree.tables].reduce((sum, frozen) => sum + (frozen?.count ?? 0), table.count),
+    count: [...services.values(), ...state.tree.tables].reduce(
+      (sum, frozen) => sum + (frozen?.count ?? 0),
+      table.count + pendingTable.count,
+    ),
     root,
     historySiblings: [markets, hashPair(meta, builders), hashPair(hashPair(state.fields.accounts, senders), hashPair(pendings, assets))],
     service: (name) => services.get(name),
@@ -74,7 +90,24 @@ export function freezeAccounts(state: LedgerState, root: StateRoot): FrozenAccou
       const proof = accountProofCodec.encode({ count: table.count, records, stateSiblings });
       return { record: isOpen ? decodeAccountRecord((records[0] as (typeof records)[0]).record) : undefined, proof };
     },
+    provePending: (name) => provePending(name, { live: state.pendings, table: pendingTable, stateSiblings: pendingSiblings }),
   };
+}
+
+function provePending(
+  { payer, nonce, index }: PendingQuery,
+  { live, table, stateSiblings }: { live: PendingStore; table: FrozenTable; stateSiblings: readonly Uint8Array[] },
+): Uint8Array | undefined {
+  const key = new Uint32Array(PENDING.keyWords);
+  key.set(idWords(payer));
+  writeInteger(key, PENDING.nonce, nonce);
+  key[PENDING.index] = index;
+  const slot = live.find(key);
+  if (slot === 0 || slot >= table.count || live.field(slot, PENDING.state) !== PENDING_STATES.pending) return undefined;
+  const record = table.record(slot);
+  if (!key.every((word, at) => word === record[at])) return undefined;
+  const records = [{ slot, record: new Uint8Array(record.buffer), siblings: table.siblings(slot) }];
+  return accountProofCodec.encode({ count: table.count, records, stateSiblings });
 }
 
 /** Orders by account id, then by asset. */

@@ -80,6 +80,14 @@ export interface StoredBlock {
 }
 
 /** Without the fields that modules add. */
+export interface AccountQuery {
+  readonly account: AccountId;
+  readonly asset: number;
+  /** They name a pending transfer of the account. */
+  readonly pendingNonce?: number | undefined;
+  readonly pendingIndex?: number;
+}
+
 export type AccountResponse = Omit<ResponseOf<typeof accountRoute>, "builder">;
 
 export interface NodeCore {
@@ -128,10 +136,7 @@ export interface NodeCore {
   viewsOf(height: Height): readonly ViewRecord[] | undefined;
   readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount" | "sealedCount">;
   /** Undefined where the application has no accounts. */
-  account(
-    query: { readonly account: AccountId; readonly asset: number },
-    choice?: FastChoice,
-  ): AccountResponse | Promise<AccountResponse> | undefined;
+  account(query: AccountQuery, choice?: FastChoice): AccountResponse | Promise<AccountResponse> | undefined;
   /** Up to `count` assets by ascending number, from the number `from` on. Undefined where the application has none. */
   assets(page: { readonly from: number; readonly count: number }): readonly GenesisAsset[] | undefined;
   /** Undefined on a chain whose validator set cannot change. */

@@ -199,6 +199,14 @@ export const accountRoute = defineRoute({
       isOptional: true,
       error: "stale must be 0 or 1",
     }),
+    pendingNonce: parameter(count.describe("also prove the account's pending transfer from the transaction with this nonce"), {
+      isOptional: true,
+      error: "pendingNonce must be a whole number",
+    }),
+    pendingIndex: parameter(t.u16.describe("of that transfer among the operations"), {
+      default: 0,
+      error: "pendingIndex must be 0 to 65535",
+    }),
     fast,
   },
   advice: "for example /v1/accounts/<key>?asset=0",
@@ -216,6 +224,9 @@ export const accountRoute = defineRoute({
       root: t.hash.describe("the state root that the proof leads to"),
       height: height.describe("of that root"),
       proof: certifiedProof.shape.proof,
+      pendingProof: t
+        .optional(t.nullable(certifiedProof.shape.proof))
+        .describe("with `pendingNonce`; null: it is not open in that state, or has ended since"),
       header: t.nullable(encodedHeader).describe("encoded header that names the root; null: none does yet"),
       certificate: t.nullable(encodedCertificate),
     })

@@ -1,13 +1,12 @@
 /** An account in one asset, with a proof against the newest certified state. */
 
 import type { AccountQueryResult as LedgerAccount } from "../../../ledger/proofs/account_query.ts";
-import type { AccountId } from "../../../types/ids.ts";
 import type { CertifiedState, LedgerReader } from "../../modules/service.ts";
-import type { AccountResponse } from "../core.ts";
+import type { AccountQuery, AccountResponse } from "../core.ts";
 
 /** `waitingNonces` are taken by transactions in the pool. They count as used, so a client that picks a free nonce avoids them. */
 export function accountResponseOf(
-  query: { readonly account: AccountId; readonly asset: number },
+  { pendingNonce: nonce, pendingIndex: index = 0, ...query }: AccountQuery,
   given: { readonly ledger: LedgerReader; readonly certified: CertifiedState | undefined; readonly waitingNonces: readonly number[] },
 ): AccountResponse {
   const { ledger, certified } = given;
@@ -23,6 +22,7 @@ export function accountResponseOf(
     root,
     height,
     proof,
+    ...(nonce !== undefined && { pendingProof: certified?.frozen.provePending({ payer: query.account, nonce, index }) ?? null }),
     header: certified?.header ?? null,
     certificate: certified?.certificate ?? null,
   };

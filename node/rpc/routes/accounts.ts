@@ -16,8 +16,8 @@ export function serveAccount(core: NodeCore, modules: readonly HostedModule[]): 
     accountRoute,
     adding.map(({ part }) => part.fields),
   );
-  return serve(route, ({ id, asset, stale, fast }) =>
-    whenReady(core.account({ account: id, asset }, { fast, stale }), (response) => {
+  return serve(route, ({ id, asset, stale, fast, pendingNonce, pendingIndex }) =>
+    whenReady(core.account({ account: id, asset, pendingNonce, pendingIndex }, { fast, stale }), (response) => {
       if (response === undefined) return failureResponse(NO_ACCOUNTS);
       // The fields of modules follow these in the response.
       const first = { account: id, asset, record: response.record, nonces: response.nonces };
