@@ -23,6 +23,7 @@ export interface ReservationQuery {
 }
 
 export interface Reservation extends PendingName {
+  readonly payer: AccountId;
   readonly asset: number;
   readonly amount: bigint;
   /** In block time. */
@@ -65,7 +66,7 @@ async function proveOpen(
   { rpc, light, minHeight, signal }: Reading & { readonly rpc: Rpc; readonly signal: AbortSignal | undefined },
 ) {
   const shown = await rpc.call(accountRoute, { id: payer, asset, pendingNonce: nonce, pendingIndex: index, fast: 1 }, { signal });
-  if (!shown.ok) return unanswered(shown);
+  if (!shown.ok) return unanswered(shown.failure);
   const { pendingProof: proof, header, certificate } = shown.value;
   if (proof === undefined) return fail("malformedProof", "The node does not prove pending transfers. Ask its operator to upgrade it.");
   if (header === null || certificate === null) return fail("behind");

@@ -46,7 +46,7 @@ const NAMES = Object.keys(USES);
 const TRAPPING = ["abort", "query", "operate", "setTimer"];
 const methodOf = (name) => `
   func use_${name} export
-    ${i32s(256, 104)}; call input; drop; ${USES[name]}
+    ${i32s(1_024)}; call payment; drop; ${i32s(256, 104)}; call input; drop; ${USES[name]}
     ${i32s(0, 512)}; call put${name === "output" ? "" : `; ${i32s(512, 64)}; call output`}
   end_func`;
 const CODE = assemble(`
