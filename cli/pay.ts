@@ -81,7 +81,6 @@ async function pay(
   printResult({ ...receipt.status, hash: receipt.hash, proven: receipt.proven, ...payment }, { json: options.json, text });
   if (error === undefined) return EXIT_CODES.ok;
   warn(printable(error.message));
-  if (error.reason === "payeeNotFound") warn("If --to is right, --open does that.");
   return EXIT_CODES.usage;
 }
 

@@ -1,6 +1,7 @@
 /** Payments, balances and the faucet, with decimal amounts and symbols. */
 
 import type { AccountId, Height } from "../../types/ids.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { isUnavailable } from "../http.ts";
 import { openAccount, transfer } from "../operations.ts";
 import { findCold } from "../rent/cold.ts";
@@ -23,8 +24,8 @@ export interface Payment extends OperationOptions {
   readonly amount: string | bigint;
   /** A symbol or a number. Default: the fee asset. */
   readonly asset?: string | number | undefined;
-  /** Opens the payee's account in this asset if it has none, for a deposit that you pay. To find out, the client shows a node who the
-   *  payee is. With false it does not, and a payment to an account that is not open fails. Default: true. */
+  /** Opens the payee's account in this asset if it has none, for a deposit that you pay. An id has no checksum, so be sure of it. Default:
+   *  false, and a payment to an account that is not open fails with "payeeNotFound". */
   readonly open?: boolean | undefined;
   /** Your number for the payment, from 1 to 2^53 - 1, which statements show. Needs a chain with the module `statements`. */
   readonly reference?: number | undefined;
@@ -86,10 +87,11 @@ export async function pay(context: PaymentContext, payment: Payment): Promise<Re
   const { session, transactions } = context;
   // A misspelt `asset` would otherwise mean the fee asset.
   checkKeys(payment, PAYMENT_KEYS, 'pay({ to, amount: "12.50", asset: "USD" })');
-  const { to: payee, amount, asset: name, open = true, reference, ...options } = payment;
+  const { to: payee, amount, asset: name, open = false, reference, ...options } = payment;
   const to = idOf(payee, "to");
   if (session.signer === undefined) orThrow(fail("noAccount"), { what: "The payment was not sent", type: "notSent" });
   if (to === session.signer?.id) throw inputError("`to` is the paying account. Name another payee.");
+  if (typeof open !== "boolean") throw inputError(`\`open\` must be true or false, not ${show(open)}.`);
   if (reference !== undefined && !(Number.isSafeInteger(reference) && reference > 0))
     throw inputError(`\`reference\` must be a whole number from 1 to 2^53 - 1, not ${show(reference)}.`);
   const { asset, units, text } = await beforeSending(amountOf(context, { amount, name }));
@@ -97,15 +99,20 @@ export async function pay(context: PaymentContext, payment: Payment): Promise<Re
     throw inputError(`\`amount\` must be above 0 and below 2^128 smallest units, not ${show(amount)}.`);
   const { signal } = options;
   const lookUp = () => readRpc(session, (rpc) => rpc.account({ account: to, asset }, { nonces: 0, signal }), { signal });
-  const isOpening = open && (await beforeSending(lookUp())).available === undefined;
+  // CL52: a request would show the payee of an encrypted payment, so such a payment carries the opening unasked.
+  const mayLook = async () => options.sealed === false || (await chainOf(session)).genesis.parameters.sealingSuite === SEALING_SUITES.none;
+  const isNeeded = async () => !(await mayLook()) || (await lookUp()).available === undefined;
+  const isOpening = open && (await beforeSending(isNeeded()));
   const operations = [...(isOpening ? [openAccount({ account: to, asset })] : []), transfer({ to, asset, amount: units, reference })];
   // Not linked, so that the transfer also succeeds if somebody else opens the account first.
   const result = await transactions.send(operations, { ...options, atomic: false });
-  const isReferenceRefused = !result.ok && result.type === "executed" && result.reason === "reservedField";
-  const explained = isReferenceRefused
-    ? Object.assign(result, { advice: "Only a chain with the module `statements` takes a reference." })
-    : result;
+  const explained = !result.ok && result.type === "executed" ? Object.assign(result, { advice: adviceOn(result, open) }) : result;
   return receiptOrThrow(explained, { subject: `The payment of ${text} to ${to.slice(0, 8)}…`, resume: transactions.resume });
+}
+
+function adviceOn({ reason, advice }: { readonly reason: string; readonly advice: string }, open: boolean): string {
+  if (reason === "reservedField") return "Only a chain with the module `statements` takes a reference.";
+  return reason === "payeeNotFound" && !open ? `${advice} If the id is right, \`open: true\` or --open does that.` : advice;
 }
 
 /** A read that fails here means that nothing was sent. */

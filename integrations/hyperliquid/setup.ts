@@ -53,7 +53,7 @@ export async function setUp(owner: Client, choice: SetupChoice): Promise<Setting
   for (const kind of KINDS) {
     const [signer, subaccount] = [agentOf(settings, kind), settings.subaccounts[kind]];
     const { units, isOpen: isFunded } = await owner.balance({ account: signer.id });
-    if (units < funds || !isFunded) await owner.pay({ to: signer.id, amount: units < funds ? funds - units : 1n });
+    if (units < funds || !isFunded) await owner.pay({ to: signer.id, amount: units < funds ? funds - units : 1n, open: !isFunded });
     const isOpen = (await context.subaccount({ owner: settings.owner, number: subaccount })) !== undefined;
     if (!isOpen) await context.send([openSubaccount({ subaccount })], {});
     const agent = new MarginContext(clientOf(trust, signer));

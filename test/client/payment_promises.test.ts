@@ -13,7 +13,7 @@ const PATIENT = { url: node.rpcUrl, chainId, account: alice, deadlineMs: 120_000
 const client = createClient(PATIENT);
 const newId = (): string => accountFromSeed(generateSeed()).id;
 
-t.test("pay: one node learns the payee before the payment is final, and with open: false none does", async (t) => {
+t.test("CL52: pay: no node learns the payee of an encrypted payment before it is final", async (t) => {
   const url = ["/first", "/second"].map((name) => node.rpcUrl + name);
   async function nodesThatSeePayee(payment) {
     const names = new Set();
@@ -26,9 +26,9 @@ t.test("pay: one node learns the payee before the payment is final, and with ope
     await createClient({ ...PATIENT, url, fetch: recording }).pay({ to: bob.id, amount: 1n, prove: false, ...payment });
     return names.size;
   }
-  t.equal(await nodesThatSeePayee({}), 1);
-  t.equal(await nodesThatSeePayee({ open: false }), 0);
-  t.equal(await nodesThatSeePayee({ open: false, sealed: false }), 1, "the recording sees an unencrypted payee");
+  t.equal(await nodesThatSeePayee({}), 0);
+  t.equal(await nodesThatSeePayee({ open: true }), 0);
+  t.equal(await nodesThatSeePayee({ sealed: false }), 1, "the recording sees an unencrypted payee");
 });
 
 t.test("CL17: a payment that a node has got and rejected is unfinished, never notSent, and its bytes still pay", async (t) => {
@@ -45,24 +45,30 @@ t.test("CL17: a payment that a node has got and rejected is unfinished, never no
       kept = Uint8Array.from(init.body);
       return Response.json({ error: { code, canRetry: false } }, { status });
     };
-    await t.rejects(createClient({ ...PATIENT, fetch: rejecting }).pay({ to, amount: 1n }), { type: "unfinished", reason: code });
+    await t.rejects(createClient({ ...PATIENT, fetch: rejecting }).pay({ to, open: true, amount: 1n }), {
+      type: "unfinished",
+      reason: code,
+    });
     await client.resume(kept, { prove: false });
   }
   t.equal((await client.balance({ account: to })).units, 3n);
 });
 
-t.test("pay: a failed payment opens the payee's account, costs as much as one that succeeds, and is in the payee's events", async (t) => {
-  const [paid, unpaid] = [newId(), newId()];
-  const unitsLeft = async () => (await client.balance()).units;
-  const before = await unitsLeft();
-  await client.pay({ to: paid, amount: 1n });
-  const between = await unitsLeft();
-  const { receipt } = await client.pay({ to: unpaid, amount: 2n ** 100n }).catch((error) => error);
-  t.equal(between - (await unitsLeft()), before - between - 1n);
-  t.hasStrict(await client.balance({ account: unpaid }), { isOpen: true, units: 0n });
-  const events = client.watch({ account: unpaid, types: ["receipt"], from: receipt.height });
-  const { value } = await events.next();
-  await events.return();
-  t.equal(value.hash, receipt.hash);
-  t.not(value.code, 0);
-});
+t.test(
+  "pay: with `open`, a failed payment opens the payee's account, costs as much as one that succeeds, and is in the payee's events",
+  async (t) => {
+    const [paid, unpaid] = [newId(), newId()];
+    const unitsLeft = async () => (await client.balance()).units;
+    const before = await unitsLeft();
+    await client.pay({ to: paid, open: true, amount: 1n });
+    const between = await unitsLeft();
+    const { receipt } = await client.pay({ to: unpaid, open: true, amount: 2n ** 100n }).catch((error) => error);
+    t.equal(between - (await unitsLeft()), before - between - 1n);
+    t.hasStrict(await client.balance({ account: unpaid }), { isOpen: true, units: 0n });
+    const events = client.watch({ account: unpaid, types: ["receipt"], from: receipt.height });
+    const { value } = await events.next();
+    await events.return();
+    t.equal(value.hash, receipt.hash);
+    t.not(value.code, 0);
+  },
+);

@@ -66,10 +66,11 @@ const refusing =
 const down = () => Promise.reject(new Error("connection refused"));
 const STATUS = /^\/v1\/transactions\/\w+(\?waitMs=\d+)?$/;
 
-t.test("CL15 CL16 CL18: pay: with defaults only, it seals, opens the payee, proves the result, and the next read shows it", async (t) => {
+t.test("CL15 CL16 CL18: pay: it seals, opens the payee only on request, proves the result, and the next read shows it", async (t) => {
   const plain = createClient({ url: node.rpcUrl, account: `0x${toHex(seeds[0])}`, deadlineMs: 120_000, requestDeadlineMs: 60_000 });
   const to = newId();
-  const receipt = await plain.pay({ to: `0x${to.toUpperCase()}`, amount: "12.50" });
+  await t.rejects(plain.pay({ to, amount: "12.50" }), { reason: "payeeNotFound", advice: /`open: true`/ });
+  const receipt = await plain.pay({ to: `0x${to.toUpperCase()}`, amount: "12.50", open: true });
   t.hasStrict(receipt, { proven: "result", results: ["ok", "ok"], status: { lane: "sealed" } });
   t.hasStrict(await plain.balance({ account: to }), { amount: "12.5", units: 12_500_000n, text: "12.5 USD", isOpen: true });
   t.hasStrict(await plain.balance({ account: to, asset: "eth" }), { asset: 2, amount: "0", isOpen: false });
@@ -85,7 +86,7 @@ t.test("CL15: a balance shows a payment that is not proven yet: to its sender, t
     async (minHeight: number) => (await light.balance({ account: to, asset: FEE_ASSET, minHeight, waitMs: 120_000 })).value,
   ];
   for (const [index, read] of reads.entries()) {
-    const { height, proven } = await client.pay({ to, amount: 1n, sealed: false, prove: false });
+    const { height, proven } = await client.pay({ to, amount: 1n, sealed: false, open: true, prove: false });
     t.strictSame([await read(height), proven], [BigInt(index + 1), "none"]);
   }
   t.match(await light.balance({ account: to, asset: FEE_ASSET, minHeight: 10 ** 9, waitMs: 1 }), { ok: false, reason: "behind" });
@@ -106,6 +107,7 @@ t.test("pay: bad input is named, and nothing is submitted", async (t) => {
     [{ asset: "USDT" }, /no asset "USDT".*it has USD, ETH/],
     [{ asset: "U5D" }, /no asset "U5D". Did you mean USD\?/],
     [{ asset: "uſd" }, /named by its number or by its symbol/],
+    [{ open: "false" }, /`open` must be true or false/],
     [{ aset: "ETH" }, /no option "aset" \(did you mean "asset"\?\)/],
     [{ expiresAfter: 2_000 }, /from 1 to 1024/],
   ] as const;
@@ -129,7 +131,7 @@ t.test("pay: a failure is a ClientError that says what failed, why, and what to 
   t.match(poor.message, /^The payment of 10+ ETH to \w{8}… failed in block \d+ \(insufficientFunds\)\. The payer's .* Fund the payer/);
   t.strictSame([poor.type, poor.mayHappenUntil, poor.receipt.proven], ["executed", "never", "result"]);
   t.equal(await errorOf(poor.retry()), poor);
-  t.equal((await errorOf(client.pay({ to: newId(), amount: 1n, open: false, prove: false }))).reason, "payeeNotFound");
+  t.equal((await errorOf(client.pay({ to: newId(), amount: 1n, prove: false }))).reason, "payeeNotFound");
   const cases = [
     [{ account: generateSeed() }, /not sent \(unknownSender\).*use the faucet/],
     [{ account: undefined }, /not sent \(noAccount\)/],
@@ -143,7 +145,9 @@ t.test("pay: a failure is a ClientError that says what failed, why, and what to 
 
 t.test("pay: more equal payments at once than there are nonces to reserve, to a new account, are all paid", async (t) => {
   const to = newId();
-  const receipts = await Promise.all(Array.from({ length: 300 }, () => client.pay({ to, amount: 1n, sealed: false, prove: false })));
+  const receipts = await Promise.all(
+    Array.from({ length: 300 }, () => client.pay({ to, amount: 1n, sealed: false, open: true, prove: false })),
+  );
   t.equal(new Set(receipts.map(({ nonce }) => nonce)).size, 300);
   t.equal(await unitsOf(to), 300n);
 });
@@ -168,7 +172,9 @@ t.test("CL17: after a time-out the error says until when it may happen, and retr
   const hiding = changing(STATUS, (json) => (isHiding ? { hash: json.hash, status: "pending", expiryHeight: 1 } : json));
   const [to, stored] = [newId(), []];
   const hasty = behind(hiding, { deadlineMs: 200 });
-  const error = await errorOf(hasty.pay({ to, amount: 7n, sealed: false, prove: false, onSigned: ({ bytes }) => stored.push(bytes) }));
+  const error = await errorOf(
+    hasty.pay({ to, open: true, amount: 7n, sealed: false, prove: false, onSigned: ({ bytes }) => stored.push(bytes) }),
+  );
   t.match(error.message, /has no result yet \(deadline\).* until block \d+\. Do not send a new one: call retry\(\)/);
   t.ok(error.mayHappenUntil > 300, "from the signed bytes, not from the node");
   await until("it is executed", async () => (await unitsOf(to)) > 0n);
@@ -202,7 +208,7 @@ t.test("CL17: a gateway that says it is busy may have passed the transaction on"
   const busy = () => Response.json({ error: { code: "busy", canRetry: true } }, { status: 503 });
   const gateway = behind((path, ask) => (path === "/v1/transactions" ? ask().then(busy) : ask()), { deadlineMs: 1 });
   const to = newId();
-  const error = await errorOf(gateway.pay({ to, amount: 5n, sealed: false }));
+  const error = await errorOf(gateway.pay({ to, open: true, amount: 5n, sealed: false }));
   await until("it is executed", async () => (await unitsOf(to)) === 5n);
   t.type(error.mayHappenUntil, "number");
 });
@@ -241,6 +247,7 @@ t.test("CL18: a node cannot pass off a failure as a success, invent a result, or
     url: [FRONT, node.rpcUrl],
   }).pay({
     to,
+    open: true,
     amount: 3n,
   });
   t.equal(await unitsOf(to), 3n, "the honest node was given the transaction");
@@ -252,7 +259,7 @@ t.test("CL19: a node cannot make a client with a chain id pay another asset or a
   const wrongList = changing(/^\/v1\/assets/, (json) => ({ ...json, assets: json.assets.map((each) => ({ ...each, decimals: 9 })) }));
   const wrongValue = changing(/\/tables\//, (json) => ({ ...json, value: { asset: 2, symbol: "USD", decimals: 9 } }));
   const to = newId();
-  for (const lie of [wrongList, wrongValue]) await behind(lie).pay({ to, amount: "1 USD", prove: false });
+  for (const lie of [wrongList, wrongValue]) await behind(lie).pay({ to, amount: "1 USD", open: true, prove: false });
   t.strictSame([await unitsOf(to), await unitsOf(to, 2)], [2_000_000n, 0n]);
   for (const [lie, reason] of [
     [changing(/\/taken\/proof/, () => ofEth), /wrongKey|notAdjacent/],
@@ -262,7 +269,7 @@ t.test("CL19: a node cannot make a client with a chain id pay another asset or a
 
   await client.send([registerAsset({ asset: 77, decimals: 2 })]);
   await t.rejects(behind(wrongList).pay({ to, amount: "1.5", asset: 77 }), /Nothing proves the decimals of asset 77/);
-  await createClient({ ...PATIENT, chainId: undefined }).pay({ to, amount: "1.5", asset: 77 });
+  await createClient({ ...PATIENT, chainId: undefined }).pay({ to, open: true, amount: "1.5", asset: 77 });
   t.hasStrict(await client.balance({ account: to, asset: 77 }), { amount: undefined, text: "150 smallest units of asset 77" });
 });
 
@@ -272,7 +279,7 @@ t.test("CL19: a symbol that is executed but not yet certified is waited for, by 
     "/v1/modules/symbols/tables/assets/proof": await jsonOf(node, "modules/symbols/tables/assets/proof?asset=78"),
   };
   await client.send([registerAsset({ asset: 78, decimals: 3 })]);
-  await client.pay({ to: registrar.id, amount: "1", prove: false });
+  await client.pay({ to: registrar.id, open: true, amount: "1", prove: false });
   await createClient({ ...PATIENT, account: registrar })
     .use(symbols)
     .symbols.nameAsset({ asset: 78, symbol: "NEW" });
@@ -290,7 +297,7 @@ t.test("CL19: a symbol that is executed but not yet certified is waited for, by 
 t.test("Signer: a WebCrypto key signs open and sealed transactions, and one that fails is asked once", async (t) => {
   const keys = await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"]);
   const id = toHex(new Uint8Array(await crypto.subtle.exportKey("raw", keys.publicKey)));
-  await client.pay({ to: id, amount: "1", prove: false });
+  await client.pay({ to: id, open: true, amount: "1", prove: false });
   const wallet = createClient({ ...PATIENT, account: { id, sign: (message) => crypto.subtle.sign("Ed25519", keys.privateKey, message) } });
   const operations = [transfer({ to: bob.id.toUpperCase(), asset: FEE_ASSET, amount: 1n })];
   const sent = await Promise.all([true, false].map((sealed) => wallet.send(operations, { sealed, prove: false })));
@@ -344,7 +351,7 @@ t.test("CL18: on a chain without sealing, symbols or a root over results, a paym
   const bare = await startShopChain(t, { plan: undefined, parameters });
   const own = createClient({ ...PATIENT, url: bare.node.rpcUrl, chainId: bare.chainId, account: bare.accounts[0] });
   const to = newId();
-  t.hasStrict(await own.pay({ to, amount: "2" }), { proven: "inclusion", status: { lane: "open" } });
+  t.hasStrict(await own.pay({ to, open: true, amount: "2" }), { proven: "inclusion", status: { lane: "open" } });
   t.equal((await own.balance({ account: to })).text, "2 asset 1");
   await t.rejects(own.pay({ to, amount: "2", sealed: true }), /noSealing/);
   await t.rejects(own.pay({ to, amount: "2 USD" }), /This chain has no symbols/);

@@ -27,8 +27,8 @@ import type { ResultOptions } from "./results.ts";
 export interface PacketOptions extends Omit<OperationOptions, "prove" | "urgent" | "padded">, ResultOptions {
   /** The packet fails and is refunded if it arrives later. Default: ten minutes. */
   readonly validMs?: number | undefined;
-  /** Accounts that the packet needs on the peer are opened with the peer client's account; if it has none, nothing is sent. False does not
-   *  look. Default: true. */
+  /** True opens the accounts that the packet needs on the peer, with the peer client's account. False does not look. By default only your
+   *  own accounts are opened, and nothing is sent to a payee that has none. */
   readonly open?: boolean | undefined;
 }
 
@@ -158,15 +158,19 @@ async function tokensOf(pairing: Pairing, given: AmountInput) {
 }
 
 async function openAtPeer(
-  { peer: { client } }: Pairing,
+  { here, peer: { client } }: Pairing,
   accounts: readonly { readonly account: AccountId; readonly asset: number }[],
-  { open = true, signal }: PacketOptions,
+  { open, signal }: PacketOptions,
 ): Promise<void> {
-  for (const key of open ? accounts : []) {
+  const own = [senderOf(here), remoteAccountOf(here.bridge, senderOf(here)), client.account];
+  for (const key of open === false ? [] : accounts) {
     const { available } = await beforeSending(client.read((rpc) => rpc.account(key, { nonces: 0, signal }), { signal }));
     if (available !== undefined) continue;
-    if (client.account === undefined)
-      throw refusal("payeeNotFound", `${key.account} has no account in ${(await client.asset(key.asset)).symbol} on the peer.`);
+    // CL52: an id has no checksum, so another one's account is opened only on request.
+    if (client.account === undefined || !(open === true || own.includes(key.account))) {
+      const lacking = `${key.account} has no account in ${(await client.asset(key.asset)).symbol} on the peer.`;
+      throw refusal("payeeNotFound", `${lacking} If the id is right, \`open: true\` or --open opens it, with your key on the peer.`);
+    }
     await beforeSending(client.send([openAccount(key)], { sealed: false, prove: false, signal }));
   }
 }

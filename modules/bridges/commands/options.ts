@@ -74,7 +74,7 @@ export function explained<T>(call: Promise<T>): Promise<T> {
     call.catch((error: unknown) => {
       if (error instanceof ClientError && error.reason === "packetPending") throw new CommandFailure("liveness", printable(error.message));
       if (error instanceof ClientError && error.reason === "payeeNotFound" && error.type === "notSent")
-        throw usageFailure(`${printable(error.message)} If --to is right, --open opens it.`);
+        throw usageFailure(printable(error.message));
       throw error instanceof ClientError && USAGE.includes(error.reason) ? usageFailure(printable(error.message)) : error;
     }),
   );

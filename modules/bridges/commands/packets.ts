@@ -30,7 +30,7 @@ export async function payOverBridge(
   const given = typeof payment.amount === "string" ? `${payment.amount} ${symbol}` : { asset, units: payment.amount };
   const amount = await explained(parseAmount(client, given, "amount"));
   const fields = { to: payment.to, ...(await amountFieldsOf(client, amount.units, payment.asset)) };
-  const sending = bridge.send({ amount, to: payment.to, sealed: options.sealed === true, ...times });
+  const sending = bridge.send({ amount, to: payment.to, open: options.open, sealed: options.sealed === true, ...times });
   return reportPacket(sending, `Paid ${amount.text} to ${payment.to} over ${options.bridge}`, options, fields);
 }
 

@@ -45,7 +45,7 @@ const units = (whole) => BigInt(whole) * 10n ** BigInt(usd.decimals);
 
 t.test("BR10, BR48: with two racing relayers, each payment arrives once, and vouchers go back to the source chain", async (t) => {
   relay(9);
-  t.match(await bridge.send({ amount: "10 USD", to: bob.account }), { packet: 0, result: "delivered", isDelivered: true });
+  t.match(await bridge.send({ amount: "10 USD", open: true, to: bob.account }), { packet: 0, result: "delivered", isDelivered: true });
   const sent = await Promise.all(Array.from({ length: 12 }, () => bridge.send({ amount: "1 USD", to: bob.account })));
   t.equal(new Set(sent.filter(({ isDelivered }) => isDelivered).map(({ packet }) => packet)).size, 12);
   t.match(await bobThere.bridges.connect(NAME, bob).send({ amount: "2 TUSD", to: ann.account }), { result: "delivered" });
@@ -91,6 +91,7 @@ t.test("BR47: nothing is sent over a bridge with a false checkpoint, or that can
   await refused(ann.bridges.connect("forged", annThere).send(payment), "falseCheckpoint");
   await refused(ann.bridges.connect(NAME, bob).send(payment), "otherPeer");
   await refused(bridge.send({ ...payment, amount: "0.49 USD" }), "belowMinimum");
+  await refused(bridge.send({ ...payment, to: "cd".repeat(32) }), "payeeNotFound");
   await refused(ann.bridges.connect(NAME, createClient({ url: urls[1], bls })).send({ ...payment, to: "cd".repeat(32) }), "payeeNotFound");
 });
 

@@ -35,8 +35,8 @@ async function checkOpening(t: Test, { venue, maker, taker, refuses }: Fixture):
   t.match([sol, eur], [{ asset: 3, symbol: "SOL" }, { symbol: "asset 4" }]);
   await refuses(venue.markets.nameAsset({ asset: 4, symbol: "S0L", ...FAST }), "symbolTaken", /looks like it/);
   await venue.markets.nameAsset({ asset: 4, symbol: "EUR", ...FAST });
-  await venue.pay({ to: maker.account, asset: sol.asset, amount: 10n * 10n ** 9n, ...FAST });
-  await venue.pay({ to: taker.account, asset: eur.asset, amount: 200n * 10n ** 18n, ...FAST });
+  await venue.pay({ to: maker.account, asset: sol.asset, open: true, amount: 10n * 10n ** 9n, ...FAST });
+  await venue.pay({ to: taker.account, asset: eur.asset, open: true, amount: 200n * 10n ** 18n, ...FAST });
 
   await refuses(maker.markets.open(terms), "notVenue", /Only the venue/);
   await refuses(venue.markets.open({ ...terms, tick: "0.0125" }), "badInput", /the nearest are 0.012 and 0.013/);

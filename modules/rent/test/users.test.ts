@@ -80,7 +80,7 @@ t.test("CS13: one honest node among f + 1 shows a leaf that another hides or cha
 
 t.test("CS5, CS14: cold owners make two ordinary payments at once, and lose only fees and rent", async (t) => {
   const before = (await keeper.rent.status()).today;
-  await Promise.all([feeAsset, TOKEN].map((asset) => ann.pay({ to: keeper.account, amount: 5n, asset })));
+  await Promise.all([feeAsset, TOKEN].map((asset) => ann.pay({ to: keeper.account, open: true, amount: 5n, asset })));
   const days = (await keeper.rent.status()).today - before;
   const [fee, token] = await Promise.all([feeAsset, TOKEN].map((asset) => ann.balance({ asset })));
   t.same([token.units, token.cold, fee.cold], [FUNDS - 5n, undefined, undefined]);
@@ -162,7 +162,7 @@ t.test("CS14: payments at once do not each look for cold money in another asset,
   }
   const account = testnet.accounts[5];
   await keeper.revive({ account: account.id, asset: feeAsset });
-  await keeper.pay({ to: account.id, amount: 8n, asset: TOKEN, ...QUICK });
+  await keeper.pay({ to: account.id, open: true, amount: 8n, asset: TOKEN, ...QUICK });
   while ((await keeper.rent.lease({ account: account.id })).daysLeft > 0) await setTimeout(100);
   const client = createNativeClient({ url, account, fetch: counting });
   await Promise.all(Array.from({ length: 8 }, () => client.pay({ to: keeper.account, amount: 1n, asset: TOKEN, prove: false })));

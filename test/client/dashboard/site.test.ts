@@ -175,7 +175,7 @@ async function freshProfile(t: Test, { testnet, url, directory, clientOf, wallet
   const text = `0x${Buffer.from(loginText({ origin: url, address })).toString("hex")}`;
   const owner = clientOf(seedOf(url, address, (await askEvm(testnet.custody.evmUrl, "personal_sign", [text, address])).result));
   const expired = clientOf(generateSeed());
-  await owner.pay({ to: expired.account, amount: "0.01" });
+  await owner.pay({ to: expired.account, open: true, amount: "0.01" });
   await until(async () => (await expired.balance()).isOpen);
   await expired.send([serve({ owner: owner.account, subaccount: 1 })]);
   await owner.send([setAgent({ subaccount: 1, key: expired.account, rights: "trade", tillMs: Date.now() + 15_000 })], { sealed: false });

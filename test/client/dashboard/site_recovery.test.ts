@@ -119,7 +119,7 @@ t.test("a customer's bad days", { skip: lacksPeer || hasNoBrowser }, async (t) =
     t.equal(await side.void((await witness.withdrawals({ account })).withdrawals[0].id), "ok");
     for (const text of ["The contract has voided it", "Deposits are not credited at present"]) await page.getByText(text).waitFor();
     await checkLayout(t, page);
-    await keeper.pay({ to: chain.witness.account, amount: "1" });
+    await keeper.pay({ to: chain.witness.account, amount: "1", open: true });
     await witness.resume();
     await report();
     await page.getByRole("table", { name: "Latest transfers" }).getByText("Refunded").waitFor();

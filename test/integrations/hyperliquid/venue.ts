@@ -29,7 +29,7 @@ export async function openVenue() {
     await maker.margin.deposit({ amount: "200000", ...FAST });
     await maker.markets.createAsset({ symbol: "ACME", decimals: 6, ...FAST });
     await maker.markets.open({ symbol: SPOT, tick: "0.01", lot: "0.1", ...FAST });
-    await maker.pay({ to: venue.clientOf(1).account, amount: "1000", asset: "ACME" });
+    await maker.pay({ to: venue.clientOf(1).account, open: true, amount: "1000", asset: "ACME" });
     await venue.clientOf(1).markets.sell({ market: SPOT, size: "500", price: "10.05", ...FAST });
     await venue.clientOf(1).markets.buy({ market: SPOT, size: "500", price: "9.95", ...FAST });
     await venue.setMark("50000.0");

@@ -61,7 +61,7 @@ async function startMaker(context: VenueContext, { account, settings }: { readon
   await maker.round(context.signal);
   // A genesis gives it its capital only in the fee asset, and only if the file lists no balances for it.
   if (account !== undefined && maker.last === undefined && maker.problem !== undefined)
-    await context.maker.pay({ to: client.account ?? "", amount, asset: symbol, sealed: false, prove: false });
+    await context.maker.pay({ to: client.account ?? "", amount, asset: symbol, open: true, sealed: false, prove: false });
   await context.until("the maker's first quotes", () => maker.round(context.signal).then(() => maker.last !== undefined));
   context.own(maker.run(context.signal));
 }
