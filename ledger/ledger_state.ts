@@ -11,6 +11,7 @@ import type { ShardThreads } from "../types/shards/port.ts";
 import { AccountStore, type AccountTerms } from "./bank/account_store.ts";
 import { addAmount, isAmountZero, subtractAmount } from "./bank/amounts.ts";
 import { AssetStore } from "./bank/asset_store.ts";
+import { Payees } from "./bank/payees.ts";
 import { PendingStore } from "./bank/pending_store.ts";
 import { PENDINGS_TABLE, RowDeposits } from "./bank/row_deposits.ts";
 import type { LedgerLimits } from "./limits.ts";
@@ -61,6 +62,7 @@ const PENDING_SUM = 4;
 export class LedgerState implements KernelState {
   readonly undo = new UndoLog();
   readonly accounts: AccountStore;
+  readonly payees: Payees;
   readonly nonces: NonceStore;
   readonly pendings: PendingStore;
   readonly assets: AssetStore;
@@ -96,6 +98,7 @@ export class LedgerState implements KernelState {
     this.limits = limits;
     this.meta = new MetaRecord(undo, chainId);
     this.accounts = new AccountStore({ batch, undo, seed });
+    this.payees = new Payees(this.accounts, () => this.changes.keysAreNoPayees);
     this.nonces = new NonceStore({ batch, undo, seed });
     this.pendings = new PendingStore({ batch, undo, seed, limits, meta: this.meta });
     this.assets = new AssetStore({ batch, undo });

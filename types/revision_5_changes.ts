@@ -2,6 +2,11 @@
 
 export const REVISION_5_CHANGES = {
   // The kernel and consensus.
+  keysAreNoPayees: {
+    revision: 5,
+    modules: ["rekey"],
+    without: "Money can be paid or rescued to the id of a key that signs for another account, where nobody can spend it.",
+  },
 
   // Validators and upgrades.
   checkedPages: {

@@ -100,7 +100,7 @@ async function change(
   const clientFor = (signer: Signer) => createClient({ ...session.options, chainId, checkpoint, account: signer });
 
   async function send(signer: Signer) {
-    // AK3: nobody could reach that money afterwards.
+    // AK19: such a key is mostly the wrong seed, and below revision 5 nobody could reach that money afterwards.
     const { units, cold } = await client.balance({ account: key, signal });
     if (units !== 0n || cold !== undefined) throw inputError(api.errors.keyInUse.advice);
     const from = session.signer as Signer;

@@ -73,6 +73,7 @@ export class StorageExecutor {
     const asset = words[at + OPERATION.asset] as number;
     if (!assets.has(asset)) return CODES.assetNotFound;
     const key = this.#keyOf(at + OPERATION.account, asset);
+    if (this.#state.payees.isOnlyKey(key, ACCOUNT.id)) return CODES.payeeNotFound;
     if (accounts.find(key) !== 0) return CODES.accountExists;
     const sender = asset === this.#feeAsset ? nonces.find(key) : 0;
     const deposit = asset === this.#feeAsset && sender === 0 ? ACCOUNT_AND_NONCES : ACCOUNT_ONLY;
@@ -114,7 +115,7 @@ export class StorageExecutor {
     const { accounts, assets } = this.#state;
     const asset = words[at + OPERATION.asset] as number;
     if (!assets.has(asset)) return CODES.assetNotFound;
-    const heir = accounts.find(this.#keyOf(at + OPERATION.account, asset));
+    const heir = this.#state.payees.find(this.#keyOf(at + OPERATION.account, asset));
     const slot = accounts.find(this.#keyOf(PAYLOAD.sender, asset));
     if (reader.isSender(words, at + OPERATION.account)) return CODES.sameAccount;
     if (slot === 0) return CODES.payerNotFound;

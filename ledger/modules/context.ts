@@ -94,6 +94,11 @@ export interface ObjectBank {
   balanceOf(query: { readonly account: AccountId; readonly asset?: number }): bigint;
 }
 
+export interface KeyBank {
+  /** AK19: the account for which this key signs or has signed. Any other id is its own account. */
+  accountOf(id: AccountId): AccountId;
+}
+
 export interface Holder {
   readonly account: AccountId;
   readonly amount: bigint;
@@ -158,7 +163,7 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   /** MK71: the declaration that the handlers were written for, with the `version` that the chain runs. */
   readonly api: A;
   readonly tables: { readonly [K in keyof A["tables"]]: ObjectTableOf<A["tables"][K]> & WordTable };
-  readonly bank: ObjectBank & WordBank & HolderBank;
+  readonly bank: ObjectBank & WordBank & HolderBank & KeyBank;
   /** MK26: the attachment reaches the module's node part as it is, so do not change it afterwards. */
   readonly emit: { readonly [K in keyof A["events"]]: (event: ValuesOf<A["events"][K]>, attachment?: Uint8Array) => void };
   readonly emitWords: { readonly [K in keyof A["events"]]: (words: Uint32Array, at: number) => void };

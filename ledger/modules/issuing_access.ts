@@ -42,6 +42,7 @@ export function issuingAccessOf(id: number, parts: Parts): IssuingAccess {
   const openWith: IssuingAccess["openWith"] = ({ to, amount }) => {
     const key = accountKey(to, feeAsset);
     const known = nonces.find(key);
+    if (state.payees.isOnlyKey(key, 0)) return undefined;
     if (accounts.find(key) !== 0 || state.isAccountTableFull || (known === 0 && state.isSenderTableFull)) return undefined;
     const deposit = known === 0 ? 2n * accountDeposit : accountDeposit;
     undo.open();

@@ -10,7 +10,7 @@ import { copyWords, isAmountZero } from "../bank/amounts.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { decodeAccountRecord } from "../proofs/account_proof.ts";
 import { ACCOUNT, ID_WORDS, idWords } from "../tables/record_layout.ts";
-import type { BankCodeName, HolderBank, ObjectBank, WordBank } from "./context.ts";
+import type { BankCodeName, HolderBank, KeyBank, ObjectBank, WordBank } from "./context.ts";
 import type { Frame } from "./frame.ts";
 import { createHolderBank, type HolderBankOptions } from "./holder_bank.ts";
 import { LayoutWords } from "./layout_words.ts";
@@ -37,7 +37,7 @@ export interface BankOptions extends HolderBankOptions {
   readonly sender: Uint32Array;
 }
 
-export function createBank(id: number, options: BankOptions): ObjectBank & WordBank & HolderBank {
+export function createBank(id: number, options: BankOptions): ObjectBank & WordBank & HolderBank & KeyBank {
   const { state, frame, feeAsset, sender } = options;
   const { accounts, assets } = state;
   const account = moduleAccountOf(id);
@@ -89,7 +89,7 @@ export function createBank(id: number, options: BankOptions): ObjectBank & WordB
     if (!assets.has(asset)) return CODES.assetNotFound;
     if (isOwn(to, toAt)) return CODES.sameAccount;
     const payee = find(to, toAt, asset);
-    return payee === 0 ? CODES.payeeNotFound : move(find(ownId, 0, asset), payee, amount, at);
+    return payee === 0 || state.payees.isOnlyKey(to, toAt) ? CODES.payeeNotFound : move(find(ownId, 0, asset), payee, amount, at);
   }
 
   function payCode({ to, amount, asset = feeAsset }: { readonly to: AccountId; readonly amount: bigint; readonly asset?: number }): number {
@@ -108,6 +108,7 @@ export function createBank(id: number, options: BankOptions): ObjectBank & WordB
       if (find(ownId, 0, asset) === 0) openOwn(state, frame, key);
       return { decimals: assets.describe(asset).decimals };
     },
+    accountOf: (id) => state.payees.accountOf(id),
     takeWords,
     tryPayWords,
     take: ({ amount, asset = feeAsset }) => takeWords(asset, movement.encode({ account, asset, amount }), AMOUNT_AT),

@@ -168,6 +168,7 @@ export class ModuleRuntime implements DeclaredModules {
     );
     this.#issuer = this.calleeOf<Issuer>("issuer")?.callbacks;
     this.#reader.resolveKey = keyResolverOf(instances);
+    this.#state.payees.resolveKey = this.#reader.resolveKey;
     this.meter?.install();
   }
 

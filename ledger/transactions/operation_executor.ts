@@ -300,6 +300,7 @@ export class OperationExecutor {
     if (compareAmounts(words, at + OPERATION.amount, record, pending) > 0) return CODES.exceedsPending;
     const payer = pendings.field(slot, PENDING.payerSlot);
     const payee = pendings.field(slot, PENDING.payeeSlot);
+    if (this.#state.payees.isOnlyKeyIn(payee)) return CODES.payeeNotFound;
     const isReleased = accounts.release(payer, payee, record, pending);
     assert(isReleased, "L8: what is pending was reserved on both sides");
     accounts.journal?.label("posted", this.#reader, 0);
@@ -356,7 +357,7 @@ export class OperationExecutor {
   }
 
   #findPayee(at: number): number {
-    return this.#state.accounts.find(this.#keyOf(at + OPERATION.account, this.#words[at + OPERATION.asset] as number));
+    return this.#state.payees.find(this.#keyOf(at + OPERATION.account, this.#words[at + OPERATION.asset] as number));
   }
 
   #findPending(at: number): number {
@@ -368,9 +369,9 @@ export class OperationExecutor {
   }
 
   #isPayeeOf(slot: number): boolean {
-    const { accounts, pendings } = this.#state;
+    const { accounts, payees, pendings } = this.#state;
     const payee = pendings.field(slot, PENDING.payeeSlot);
-    return payee < accounts.table.count && this.#reader.isSender(accounts.table.words(payee), recordOffset(payee) + ACCOUNT.id);
+    return payee < accounts.table.count && this.#reader.isSender(payees.ownerIn(payee), 0);
   }
 
   #keyOf(accountAt: number, asset: number): Uint32Array {

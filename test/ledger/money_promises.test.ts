@@ -100,17 +100,16 @@ t.test("RW4: a reservation's deposit goes back to its payer whoever ends it, and
   t.equal(balanceOf(FEE_ACCOUNT) - before, RECORD_DEPOSIT);
 });
 
-t.test("AK1, AK3: a new key has the account's reservations, and nobody spends what is paid to the key itself", async (t) => {
-  const { venue, reserveForBob, changeKey, balanceOf } = await open();
+t.test("AK1, AK19: a new key has the account's reservations, and nothing is paid to the key itself", async (t) => {
+  const { venue, reserveForBob, changeKey } = await open();
   const hold = reserveForBob(ETHER);
   const [, key] = ["ann", "bob"].map(changeKey);
   t.equal(venue.send("ann", post({ ...hold, amount: 1n })), "onlyPayeeVoids");
-  venue.must("cat", openAccount({ account: key, asset: venue.usd }), transfer({ to: key, asset: venue.usd, amount: DOLLAR }));
-  t.equal(venue.send("bob", transfer({ to: idOf("cat"), asset: venue.usd, amount: venue.available("bob") + 1n })), "insufficientFunds");
+  t.equal(venue.send("cat", openAccount({ account: key, asset: venue.usd })), "payeeNotFound");
   venue.changedKeys.delete("bob");
   t.equal(venue.send("bob", voidPending(hold)), "unknownSender");
   venue.changedKeys.set("bob", key);
-  t.same([venue.send("bob", post(hold)), venue.available("bob", venue.eth), balanceOf(key)], ["ok", 1_001n * ETHER, DOLLAR]);
+  t.same([venue.send("bob", post(hold)), venue.available("bob", venue.eth)], ["ok", 1_001n * ETHER]);
 });
 
 t.test("CS2, BR18: the venue's own, issuing, watched and pending accounts are never evicted", async (t) => {

@@ -137,7 +137,10 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
   assetExists: describe("The asset number is taken.", "Choose another number."),
   sameAccount: describe("Payer and payee are the same account.", "Name another payee."),
   payerNotFound: describe("The sender has no account in this asset.", "Open the sender's account in this asset first."),
-  payeeNotFound: describe("The payee has no account in this asset.", "Open the payee's account in this asset first."),
+  payeeNotFound: describe(
+    "The payee has no account in this asset.",
+    "Open the payee's account in this asset first. The id of a key that signs for another account cannot be opened.",
+  ),
   accountExists: describe("The account is open already.", "Nothing to do."),
   timeToLiveTooLong: describe(
     "The time of expiry is beyond 2^53 ms, or with rent more than 180 days ahead.",

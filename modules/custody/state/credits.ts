@@ -48,7 +48,9 @@ export function setDue(context: CustodyContext, books: Books, account: AccountId
 }
 
 /** Returns what opening the account has cost. Undefined: nothing was minted. */
-function mint({ bank, issuing, parameters: { asset }, work }: CustodyContext, to: AccountId, amount: bigint): bigint | undefined {
+function mint({ bank, issuing, parameters: { asset }, work }: CustodyContext, named: AccountId, amount: bigint): bigint | undefined {
+  // AK19: a deposit cannot be refused any more, so one for a key goes to that key's account.
+  const to = bank.accountOf(named);
   const code = bank.tryPay({ to, asset, amount });
   if (code === "ok") return 0n;
   // Deposits and rent are due in the fee asset, so no other asset can pay for an opening.

@@ -37,6 +37,7 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
     dailyLimits: { without: (run) => withoutLimits(context, run) } satisfies DailyLimits,
     secondKeys: {
       secondKeyOf: (owner) => protectionOf(context, owner)?.secondKey,
+      safeAccountOf: (owner) => protectionOf(context, owner)?.safeAccount,
       strikeWaitingChange: (owner) => void strikeChange(context, { owner }),
     } satisfies SecondKeys,
   },

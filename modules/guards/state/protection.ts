@@ -61,6 +61,8 @@ export function protect(context: GuardsContext, terms: Input<"protect">): Outcom
   const { secondKey, safeAccount, daily } = terms;
   const isEnd = secondKey === NOBODY && safeAccount === NOBODY && daily.length === 0;
   if (!isEnd && [secondKey, safeAccount].some((key) => key === NOBODY || key === owner)) return "badKeys";
+  // AK19: nobody sends as the id of another account's key, and nothing can be paid to it.
+  if ([secondKey, safeAccount].some((key) => context.bank.accountOf(key) !== key)) return "badKeys";
   if (decodeDailyLimits(daily)?.every(({ asset }) => markets.asset(asset) !== undefined) !== true) return "badLimits";
   const present = protectionOf(context, owner);
   if (present === undefined && isEnd) return removeEnded(context, owner);

@@ -1,4 +1,4 @@
-/** The handler that gives an account a new key. It moves nothing: the kernel reads the table `keys` for each transaction (AK1). */
+/** The handler that gives an account a new key. The account stays as it is: the kernel reads the table `keys` for each transaction (AK1). */
 
 import type { SenderAccess } from "../../../ledger/modules/account_keys.ts";
 import { decoded, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
@@ -11,7 +11,7 @@ const SIGNATURE_BYTES = 64;
 const RETIRED_PAYS_MS = 10_000;
 
 const handlers = implement(rekey, (context: ModuleContext<typeof rekey> & { readonly senders: SenderAccess }) => {
-  const { tables, sender, senders, chainId, block, emit } = context;
+  const { tables, sender, senders, chainId, block, changes, emit } = context;
   const keyOf = (account: AccountId): AccountId => tables.accounts.get({ account })?.key ?? account;
   return {
     operations: {
@@ -26,6 +26,8 @@ const handlers = implement(rekey, (context: ModuleContext<typeof rekey> & { read
         if (tables.keys.has({ key }) || senders.hasNonceWindow(key)) return "keyInUse";
         const secondKey = senders.secondKeyOf(account);
         if (key === secondKey) return "keyInUse";
+        // AK19: a rescue could no longer pay the safe account.
+        if (changes.keysAreNoPayees && key === senders.safeAccountOf(account)) return "keyInUse";
         // AK4, AK8: one of the two keys sends, and the other approves.
         if (!isOwn && sender.id !== secondKey) return "noApproval";
         const approver = isOwn ? secondKey : account;
@@ -35,6 +37,7 @@ const handlers = implement(rekey, (context: ModuleContext<typeof rekey> & { read
         tables.keys.put({ key: keyOf(account) }, { account, isRetired: true, paysUntilMs: isOwn ? 0 : block.timeMs + RETIRED_PAYS_MS });
         tables.keys.put({ key }, { account, isRetired: false, paysUntilMs: 0 });
         tables.accounts.put({ account }, { key });
+        if (changes.keysAreNoPayees) senders.takeOverBalances({ key, account });
         senders.onKeyChange(account);
         emit.changed({ account, key });
         return "ok";

@@ -4,7 +4,7 @@ import t from "tap";
 import { query } from "../../../chaos/modules/reading.ts";
 import { encodeTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { accountFromSeed, accountOfRecoveryKey, formatRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
-import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
+import { closeAccount, linked, openAccount, pend, post, registerAsset, transfer, voidPending } from "../../../client/operations.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { OPERATIONS_AT } from "../../../ledger/transactions/transaction_bytes.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
@@ -50,9 +50,9 @@ const probeState = implement(probe, ({ sender, remote, chainId }) => ({
   },
 }));
 
-function openChain(prepare, chain) {
+function openChain(prepare, chain, revision) {
   const later = [state, { ...probeState, actsForPeers: true }].map((each) => ({ state: each, parameters: {} }));
-  const fixture = new GuardsFixture({ later, chain }).open("alice", 50_000).open("bob", 50_000);
+  const fixture = new GuardsFixture({ later, chain, revision }).open("alice", 50_000).open("bob", 50_000);
   prepare?.(fixture);
   const { ledger } = fixture;
   const { chainId } = ledger;
@@ -138,6 +138,57 @@ t.test("AK4: the second key is not the new key, and a thief's waiting terms neve
   t.equal(send(alice, protecting(1_000, { secondKey: bob, safeAccount: bob })), "ok");
   t.same([send(alice, change(alice, second, second)), send(alice, change(alice, first, second))], ["keyInUse", "ok"]);
   t.same(run([[bob, about("rescue", "alice", { asset: USD, grains: 50_000 * DOLLAR })]], { afterMs: 49 * 3_600_000 }), ["notSecondKey"]);
+});
+
+const unitsOf = (ledger, account, asset = USD) => ledger.query("account", { account, asset }).record?.available;
+const opening = (account, asset = USD) => openAccount({ account, asset });
+
+for (const revision of [4, 5]) {
+  const [refused, isOn] = revision === 5 ? ["payeeNotFound", true] : ["ok", false];
+
+  t.test(`AK19, revision ${revision}: the id of a present or retired key is neither opened nor paid`, async (t) => {
+    const { send, change } = openChain(undefined, undefined, revision);
+    send(bob, [opening(first.id), pend({ to: first.id, asset: USD, amount: 9n, timeToLiveMs: 0 })], { nonce: 50 });
+    t.same([send(alice, change(alice, first)), send(first.id, change(alice, second))], ["ok", "ok"]);
+    const pending = { payer: bob, nonce: 50, index: 1 };
+    t.same([send(bob, [opening(second.id)]), send(bob, [pay(first.id)]), send(bob, [pay(alice)])], [refused, refused, "ok"]);
+    t.equal(send(bob, [pend({ to: first.id, asset: USD, amount: 1n, timeToLiveMs: 0 })]), refused);
+    t.equal(send(bob, [post({ ...pending, amount: 9n })]), refused);
+    t.equal(send(second.id, [voidPending(pending)]), isOn ? "ok" : "notPayerOrPayee");
+    for (const role of ["secondKey", "safeAccount"]) t.equal(send(bob, protecting(1_000, { [role]: first.id })), isOn ? "badKeys" : "ok");
+    t.equal(send(carol, [closeAccount({ asset: USD, to: first.id })]), refused);
+  });
+
+  t.test(`AK19, revision ${revision}: a change takes over what was paid to the key, unless it is rolled back`, async (t) => {
+    const { ledger, send, change } = openChain(undefined, undefined, revision);
+    const gift = [opening(first.id), pay(first.id, 500n), opening(first.id, 77), transfer({ to: first.id, asset: 77, amount: 7n })];
+    t.equal(send(bob, linked([registerAsset({ asset: 77, decimals: 0 }), ...gift])), "ok");
+    const before = unitsOf(ledger, alice);
+    const held = () => [unitsOf(ledger, first.id), unitsOf(ledger, first.id, 77), unitsOf(ledger, alice, 77)];
+    send(alice, linked([...change(alice, first), pay(carol, 2n ** 120n)]));
+    t.same(held(), [500n, 7n, undefined]);
+    t.equal(send(alice, change(alice, first)), "ok");
+    t.ok(ledger.restore(ledger.snapshot()));
+    t.same(held(), isOn ? [0n, 0n, 7n] : [500n, 7n, undefined]);
+    t.ok(unitsOf(ledger, alice) <= before + 500n);
+  });
+
+  t.test(`AK19, revision ${revision}: no rescue goes to the id of a key`, async (t) => {
+    const { ledger, send, change } = openChain(undefined, undefined, revision);
+    send(carol, [opening(first.id)]);
+    for (const owner of [alice, bob]) t.equal(send(owner, protecting(1_000, { secondKey: second.id, safeAccount: first.id })), "ok");
+    t.equal(send(alice, change(alice, first, second)), isOn ? "keyInUse" : "ok");
+    if (isOn) t.equal(send(carol, change(carol, first)), "ok", "a stranger's terms block no change");
+    t.equal(send(bob, about("rescue", "bob", { asset: USD, grains: 50_000 * DOLLAR })), refused);
+    t.equal(unitsOf(ledger, first.id) === 0n, isOn);
+  });
+}
+
+t.test("AK19: gifts in many assets block no change", async (t) => {
+  const { send, change } = openChain();
+  for (let asset = 100; asset < 140; asset++)
+    send(bob, [registerAsset({ asset, decimals: 0 }), opening(first.id, asset), transfer({ to: first.id, asset, amount: 1n })]);
+  t.equal(send(alice, change(alice, first)), "ok");
 });
 
 /** Alice signs with `first`, and bob is her second key. */

@@ -19,7 +19,8 @@ export function revive(context: RentContext, leases: Leases, leaf: ProvenLeaf): 
   const { accounts, nonces } = state;
   const result = spend(context, leaf);
   if (result !== "ok") return result;
-  const key = accountKey(leaf.account, leaf.asset);
+  // AK19: the id may have become a key of another account while its money was cold.
+  const key = accountKey(context.bank.accountOf(leaf.account), leaf.asset);
   const payer = leases.feeSlotOf(sender.words, 0);
   let slot = accounts.find(key);
   let spare = leaf.deposits;
