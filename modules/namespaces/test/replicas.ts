@@ -74,10 +74,19 @@ export async function startChain(t, { deposit = 5n } = {}) {
       await node.stop();
       node = await startLocal(t, configPath);
     },
-    /** The writers are the first four accounts. */
+    /** The writers are the first four accounts. They report no digests, so that the log has only what a test appends. */
     open(t, { name, account = 0, via, machine = listMachine(), ...options }) {
       const client = connect(account, via);
-      const replica = replicate({ client, name, machine, writers: ids.slice(0, 4), create: true, deadlineMs: 100_000, ...options });
+      const replica = replicate({
+        client,
+        name,
+        machine,
+        writers: ids.slice(0, 4),
+        create: true,
+        digests: false,
+        deadlineMs: 100_000,
+        ...options,
+      });
       const end = replica.ended.catch((error) => error);
       t.teardown(() => replica.stop());
       return { ...replica, end, disk: machine.disk };

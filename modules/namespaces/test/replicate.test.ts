@@ -19,6 +19,11 @@ t.setTimeout(600_000);
 const ID = "ab".repeat(16);
 const frameOf = (...texts) => encodeFrame({ type: "entries", id: ID, entries: texts.map((text) => new TextEncoder().encode(text)) });
 
+const ofAnotherChain = (cursor) =>
+  cursor
+    .replace(/"after":"\d+-(.*?)","height":\d+/, '"after":"9000000-$1","height":9000000')
+    .replace(/(?<="chainId":")\w+/, "cd".repeat(32));
+
 t.test("SM1: frames have fixed bytes, and a cut or extended one is none", async (t) => {
   const digest = encodeFrame({ type: "digest", checkpoint: 258, digest: "cd".repeat(32) });
   t.equal(Buffer.from(frameOf("", "hi")).toString("hex"), `534d4531${ID}000002006869`);
@@ -87,14 +92,40 @@ t.test("a validator with replicas", async (t) => {
   await t.test("SQ7, SM2: a cursor above the chain's height, as on a successor chain, resumes, and a barrier still reads", async (t) => {
     const writer = open(t, { name: "inherited" });
     await writer.submit("old");
-    const cursor = writer.disk.cursor.replace(/"after":"\d+-(.*?)","height":\d+/, '"after":"9000000-$1","height":9000000');
-    t.match(cursor, /9000000/);
+    const cursor = ofAnotherChain(writer.disk.cursor);
+    t.match(cursor, /9000000.*cdcd/);
     const heir = open(t, { name: "inherited", account: 1, machine: listMachine({ texts: ["old"], cursor }), deadlineMs: 20_000 });
     await heir.barrier();
     await writer.submit("new");
     await heir.barrier();
     t.same(heir.disk.texts, ["old", "new"]);
     t.equal(await heir.submit("own"), "2:own");
+  });
+
+  await t.test("SM9: a database of another chain ends the replica at once, and one whose cursor names no chain resumes", async (t) => {
+    const writer = open(t, { name: "home" });
+    await writer.submit("a");
+    await open(t, { name: "empty" }).barrier();
+    for (const name of ["empty", "unopened"]) {
+      const { end } = open(t, { name, machine: listMachine({ texts: ["a"], cursor: ofAnotherChain(writer.disk.cursor) }) });
+      t.match(await end, { reason: "unreadable", message: /from the chain cdcd/ });
+    }
+    const cursor = writer.disk.cursor.replace(/,"chainId":"\w+"/, "");
+    t.equal(await open(t, { name: "home", account: 1, machine: listMachine({ texts: ["a"], cursor }) }).submit("b"), "1:b");
+  });
+
+  await t.test("SM9: create refuses a namespace that a member has opened for itself alone", async (t) => {
+    await connect(1).namespace.open({ name: "taken", writer: ids[1] });
+    for (const options of [{}, { account: 1 }, { writers: "anybody" }])
+      t.match(await open(t, { name: "taken", ...options }).end, { reason: "unreadable", message: /alone.*another name/ });
+    t.equal(await open(t, { name: "taken", account: 1, writers: [ids[1]] }).submit("a"), "0:a");
+  });
+
+  await t.test("SM8: a digest and a list of writers switch the comparison on", async (t) => {
+    const options = { name: "default", writers: ids.slice(0, 2), digests: undefined };
+    const start = (account) => open(t, { ...options, account, machine: listMachine(undefined, { digest: () => `${account}` }) });
+    await start(0).submit("a");
+    t.match(await start(1).end, { reason: "diverged" });
   });
 
   await t.test("SM1: entries of strangers and bytes that are no frame are skipped", async (t) => {
@@ -196,14 +227,14 @@ t.test("a validator with replicas", async (t) => {
 
   await t.test("SM10: a report that has run and failed is not paid for again", async (t) => {
     await connect(1).namespace.open({ name: "reports", writer: ids[1] });
-    await open(t, { name: "reports", account: 1 }).submit("a");
+    await open(t, { name: "reports", account: 1, writers: [ids[1]] }).submit("a");
     const reports = new Set();
     function fetch(url, init) {
       // Barriers are encrypted, and reports are not.
       if (isSubmission(url, init) && Buffer.from(init.body).includes("SMD1")) reports.add(Buffer.from(init.body).toString("hex"));
       return toNode(url, init);
     }
-    const replica = open(t, { name: "reports", account: 2, digests: { replicas: ids.slice(1, 4) }, via: { fetch } });
+    const replica = open(t, { name: "reports", account: 2, create: false, digests: { replicas: ids.slice(1, 4) }, via: { fetch } });
     for (let round = 0; round < 6; round++) await replica.barrier();
     t.equal(reports.size, 1);
   });

@@ -1,13 +1,31 @@
 /** The outcomes of `submit` against a real validator, behind a node that refuses, withholds or loses transactions. Each case ends by
  *  reading the namespace itself, so an entry that was appended twice shows. */
 
+import { setTimeout as wait } from "node:timers/promises";
 import t from "tap";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
+import { until } from "../../../test/released/local_nodes.ts";
+import { createPace } from "../client/replicate/pace.ts";
 import { isSubmission, listMachine, runBlock, startChain } from "./replicas.ts";
 
 t.setTimeout(600_000);
 
 const REFUSAL = { status: 422, code: "nonceConflict", message: "refused", canRetry: false, advice: "Sign again." };
+
+t.test("SM7: the pace follows the machine's recent time for each own entry", async (t) => {
+  const pace = createPace(3_000);
+  t.match(pace, { isMeasured: false, entriesMax: 128 });
+  pace.begin(9_000);
+  pace.noteApplied({ entries: 10, machineMs: 9_100, nowMs: 0 });
+  t.match(pace, { isMeasured: true, entriesMax: 101 }, "a replay before the frame does not count");
+  t.same(
+    [1_300, 1_500].map((waitedMs) => pace.isTooLate({ waitedMs, entriesAhead: 99 })),
+    [false, true],
+  );
+  pace.noteApplied({ entries: 10, machineMs: 10_100, nowMs: 2_000 });
+  pace.noteApplied({ entries: 10, machineMs: 11_100, nowMs: 4_000 });
+  t.equal(pace.entriesMax, 11, "it forgets that the machine was fast");
+});
 
 t.test("a validator behind a faulty node", async (t) => {
   const { ids, open, connect, toNode, framesOf } = await startChain(t);
@@ -117,6 +135,83 @@ t.test("a validator behind a faulty node", async (t) => {
     }
   });
 
+  await t.test("SM5: the tickets of one frame share one search, at once and in turn", async (t) => {
+    const tickets = [];
+    const first = open(t, { name: "many" });
+    await Promise.all(Array.from({ length: 20 }, () => first.submit("x", { onTicket: (ticket) => tickets.push(ticket) })));
+    await first.stop();
+    let scans = 0;
+    function fetch(url, init) {
+      if (url.includes("/entries")) scans++;
+      return toNode(url, init);
+    }
+    const restarted = open(t, { name: "many", machine: listMachine(first.disk), via: { fetch } });
+    const leaving = new AbortController();
+    const left = restarted.outcomeOf(tickets[0], { signal: leaving.signal });
+    const staying = Promise.all(tickets.slice(0, 10).map((ticket) => restarted.outcomeOf(ticket)));
+    leaving.abort();
+    await t.rejects(left, { reason: "outcomeUnknown" });
+    const outcomes = await staying;
+    for (const ticket of tickets.slice(10)) outcomes.push(await restarted.outcomeOf(ticket));
+    t.same([outcomes, scans], [Array(20).fill({ type: "resultLost" }), 1]);
+  });
+
+  /** Submits an entry whose caller leaves once its frame is signed, or after two blocks. Returns the reason. */
+  async function submitAndLeave(replica, text) {
+    const leaving = new AbortController();
+    const call = replica.submit(text, { signal: leaving.signal }).catch(({ reason }) => reason);
+    for (let round = 0; round < 2; round++) await connect(4).barrier();
+    leaving.abort();
+    return call;
+  }
+
+  await t.test("SM7: a frame whose callers have left keeps its place until the machine has applied it", async (t) => {
+    const gate = Promise.withResolvers();
+    t.teardown(gate.resolve);
+    const replica = open(t, { name: "backlog", machine: listMachine(undefined, { before: () => gate.promise }) });
+    await replica.barrier();
+    const reasons = [];
+    while (reasons.filter((reason) => reason === "outcomeUnknown").length < 4) reasons.push(await submitAndLeave(replica, "x"));
+    t.equal(await submitAndLeave(replica, "y"), "notAppended");
+    gate.resolve();
+    t.match(await replica.submit("z"), /^[1-4]:z$/);
+  });
+
+  await t.test("SM7: frames that never reached the chain give their places to the next calls", async (t) => {
+    const node = createWithholder();
+    const replica = open(t, { name: "places", via: { fetch: node.fetch } });
+    await replica.barrier();
+    node.isActive = true;
+    for (let left = 0; left < 4; ) if ((await submitAndLeave(replica, "x")) === "outcomeUnknown") left++;
+    node.isActive = false;
+    t.equal(await replica.submit("z"), "0:z");
+  });
+
+  await t.test("SM7: calls beyond the rate of a slow machine are refused as busy, and are not appended", async (t) => {
+    const machine = listMachine(undefined, { before: (entries) => wait(200 * entries.length) });
+    const replica = open(t, { name: "overload", machine, deadlineMs: 3_000 });
+    await until("an entry is applied", async () => (await replica.submit("first").catch(() => undefined)) !== undefined);
+    const reasons = await Promise.all(
+      Array.from({ length: 100 }, (_, at) =>
+        replica.submit(`${at}`).then(
+          () => "ok",
+          ({ reason }) => reason,
+        ),
+      ),
+    );
+    const appended = (await framesOf("overload")).flat().filter((text) => text !== "first");
+    t.ok(appended.length <= 20, `the machine applies 15 in a deadline, and ${appended.length} were appended`);
+    t.same(
+      appended.filter((at) => reasons[at] === "busy"),
+      [],
+    );
+    const seen = new Set();
+    await until("a call is refused at once", async () => {
+      const calls = Array.from({ length: 10 }, () => replica.submit("more").catch(({ reason }) => reason));
+      return seen.add(await Promise.race([calls[9], wait(0)])).has("busy");
+    });
+  });
+
   await t.test("SM5: an entry whose ticket could not be stored, or whose caller left before signing, is never appended", async (t) => {
     const replica = open(t, { name: "unsent" });
     const onTicket = () => Promise.reject(new Error("disk full"));
@@ -176,7 +271,7 @@ t.test("a validator behind a faulty node", async (t) => {
 
   await t.test("SM5: a transaction that fails is reported, and not sent again", async (t) => {
     await connect(1).namespace.open({ name: "owned", writer: ids[1] });
-    await t.rejects(open(t, { name: "owned" }).submit("x"), { reason: "notAppended", message: /notWriter/ });
+    await t.rejects(open(t, { name: "owned", create: false }).submit("x"), { reason: "notAppended", message: /notWriter/ });
   });
 });
 

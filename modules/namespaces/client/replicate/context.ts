@@ -5,13 +5,15 @@ import { checkKeys, inputError, show } from "../../../../client/modules/errors.t
 import { idOf } from "../../../../client/modules/session.ts";
 import { type NamespaceClient, namespace } from "../index.ts";
 import { nameOf } from "../input.ts";
-import type { DigestOptions, ReplicateOptions, StateMachine } from "./interface.ts";
+import type { ReplicateOptions, StateMachine } from "./interface.ts";
 import { type Digests, NAMED_REPLICAS_MAX } from "./position.ts";
 
 export interface Context {
   readonly client: Client & { readonly namespace: NamespaceClient };
   readonly name: string;
   readonly machine: StateMachine;
+  /** Undefined: anybody. */
+  readonly writers: ReadonlySet<string> | undefined;
   isWriter(account: string): boolean;
   readonly create: boolean;
   readonly digests: Digests | undefined;
@@ -21,6 +23,7 @@ export interface Context {
 }
 
 const KEYS = ["client", "name", "machine", "writers", "create", "digests", "deadlineMs"] satisfies (keyof ReplicateOptions)[];
+const DIGEST_EVERY_MS = 60_000;
 /** Timers fire at once above this. */
 const MS_MAX = 2 ** 31 - 1;
 
@@ -31,7 +34,6 @@ export function contextOf(options: ReplicateOptions): Context {
   if (typeof client?.barrier !== "function") throw inputError("`client` is the result of `createClient`.");
   if (typeof machine?.cursor !== "function" || typeof machine.apply !== "function")
     throw inputError("`machine` needs the methods `cursor()` and `apply(entries, cursor)`.");
-  if (options.digests !== undefined && typeof machine.digest !== "function") throw inputError("`digests` needs the machine's `digest()`.");
   if (typeof create !== "boolean") throw inputError(`\`create\` must be true or false, not ${show(create)}.`);
   if (create && client.account === undefined) throw inputError("`create` needs a client with an `account`.");
   const writers = options.writers === "anybody" ? undefined : accountsOf(options.writers, "writers");
@@ -39,19 +41,28 @@ export function contextOf(options: ReplicateOptions): Context {
     client: client.use(namespace),
     name: nameOf(options.name),
     machine,
+    writers,
     isWriter: (account) => writers?.has(account) ?? true,
     create,
-    digests: options.digests === undefined ? undefined : digestsOf(options.digests),
+    digests: digestsOf(options, writers),
     deadlineMs: msOf(deadlineMs, "deadlineMs"),
     ending: new AbortController(),
   };
 }
 
-function digestsOf(given: DigestOptions): Digests {
+/** SM8: a machine that has a digest is compared with those of the writers, unless the caller says otherwise. */
+function digestsOf({ digests: given, machine }: ReplicateOptions, writers: Context["writers"]): Digests | undefined {
+  const hasDigest = typeof machine.digest === "function";
+  if (given === false) return undefined;
+  if (given === undefined) {
+    if (!hasDigest || writers === undefined) return undefined;
+    return { replicas: new Set([...writers].sort().slice(0, NAMED_REPLICAS_MAX)), everyMs: DIGEST_EVERY_MS };
+  }
+  if (!hasDigest) throw inputError("`digests` needs the machine's `digest()`.");
   checkKeys(given, ["replicas", "everyMs"], "digests: { replicas: [id, …] }");
   const replicas = accountsOf(given.replicas, "digests.replicas");
   if (replicas.size > NAMED_REPLICAS_MAX) throw inputError(`\`digests.replicas\` names at most ${NAMED_REPLICAS_MAX} accounts.`);
-  return { replicas, everyMs: msOf(given.everyMs ?? 60_000, "digests.everyMs") };
+  return { replicas, everyMs: msOf(given.everyMs ?? DIGEST_EVERY_MS, "digests.everyMs") };
 }
 
 function accountsOf(given: readonly string[], name: string): ReadonlySet<string> {

@@ -23,7 +23,7 @@ export interface StateMachine<Result = unknown> {
   /** Applies the entries in order and stores `cursor`, all in one transaction. Returns one result for each entry, also for an invalid
    *  one. Replicas get the same entries in different batches, and a batch may be empty. */
   apply(entries: readonly ReplicatedEntry[], cursor: string): Awaitable<readonly Result[]>;
-  /** For `digests`: a hash of the present state. It is called at each checkpoint, also during a replay, so keep it cheap. */
+  /** A hash of the present state, by which replicas notice that they diverge. It is called at each checkpoint, also during a replay, so keep it cheap. */
   digest?(): Awaitable<string | Uint8Array>;
 }
 
@@ -44,9 +44,11 @@ export interface ReplicateOptions<Result = unknown> {
   /** The accounts whose entries are applied; all others are skipped. It must be the same at every replica, and must never change. To
    *  change writers, give "anybody" and let the machine check `sender`. */
   readonly writers: readonly string[] | "anybody";
-  /** Opens the namespace if the chain lacks it, for the chain's deposit. Without that the replica ends as unreadable. Default: false. */
+  /** Opens the namespace if the chain lacks it, for the chain's deposit. Without that the replica ends as unreadable, as it does if
+   *  somebody has opened the namespace for a single account and so locks other writers out. Default: false. */
   readonly create?: boolean | undefined;
-  readonly digests?: DigestOptions | undefined;
+  /** False compares no digests. Default: the `writers` are the replicas, if they are a list and the machine has `digest()`. */
+  readonly digests?: DigestOptions | false | undefined;
   /** How long a call may wait. Default: 30,000. */
   readonly deadlineMs?: number | undefined;
 }
@@ -76,7 +78,7 @@ export interface Replica<Result = unknown> {
 }
 
 /** Of a call:
- *  - notAppended: the entry is not in the log, and never will be. busy: the same, because too many calls wait.
+ *  - notAppended: the entry is not in the log, and never will be. busy: the same, because the machine could not apply it in time.
  *  - outcomeUnknown: it may be applied, now or later. Do not submit it again; use `retry` or `ticket`.
  *  - resultLost: a retry found it applied, but its result is gone.
  *  - unavailable: a barrier did not complete.

@@ -12,6 +12,8 @@ export interface Position {
   readonly frames: number;
   readonly entries: number;
   readonly checkpoint: Checkpoint | undefined;
+  /** The chain on which `height` counts. A cursor need not name it. */
+  readonly chainId?: string | undefined;
 }
 
 /** The latest point at which replicas compare their states. */
@@ -48,6 +50,7 @@ const stored = t.object({
   checkpoint: t.nullable(
     t.object({ frame: t.u64, period: t.u64, entries: t.u64, own: t.nullable(t.hash), same: reporters, other: reporters, agreed: t.u64 }),
   ),
+  chainId: t.optional(t.hash),
 });
 
 export const cursorOf = (position: Position): string =>

@@ -37,12 +37,16 @@ export class Reader {
   position = START;
   /** Why the last attempt to read has failed, for the errors of calls that wait. */
   obstacle: unknown;
+  /** How long the machine has taken to apply entries, in all. */
+  machineMs = 0;
   readonly #context: Context;
   readonly #onApplied: OnApplied;
   readonly #waiters = new Set<{ readonly height: number; resolve(): void }>();
   /** The machine has every entry up to this block. It is -1 until the log has been read to its end once. */
   #reached = -1;
   #wanted = 0;
+  #chainId: string | undefined;
+  #isNamespaceChecked = false;
   /** The block of the last entry that was read since the start. A stored cursor's height may be of the chain before a successor (SQ7). */
   #readHeight = 0;
   #idle: AbortController | undefined;
@@ -83,6 +87,7 @@ export class Reader {
     while (!signal.aborted) {
       const height = Math.max(this.#wanted, this.#readHeight);
       try {
+        if (!this.#isNamespaceChecked) this.#isNamespaceChecked = await this.#checkNamespace();
         await this.#catchUp(height);
       } catch (error) {
         await this.#recover(error);
@@ -90,6 +95,7 @@ export class Reader {
       }
       // A follower that is aborted ends like one that has read everything.
       if (signal.aborted) return;
+      if (!this.#isNamespaceChecked) continue;
       const divergence = this.#compareDigests();
       if (divergence !== undefined) {
         // The others need this replica's report to notice a tie, and it may replace one from before a repair. So it is read first.
@@ -118,6 +124,28 @@ export class Reader {
     await this.#takeDigest();
   }
 
+  /** SM9: refuses a namespace for which waiting cannot help. False if it is still to be opened. */
+  async #checkNamespace(): Promise<boolean> {
+    const { client, name, create, writers, ending } = this.#context;
+    const how = { minHeight: 0, signal: ending.signal };
+    const { after, frames, chainId } = this.position;
+    this.#chainId = (await client.read((rpc) => rpc.genesis(), how)).chainId;
+    if (chainId !== undefined && chainId !== this.#chainId) {
+      // A successor chain has the entries of its predecessor from its first block on.
+      if (((await client.namespace.show(name, how))?.count ?? 0) >= frames) return true;
+      const message =
+        `The machine's state is from the chain ${chainId}, and "${name}" on the chain ${this.#chainId} lacks its entries. ` +
+        "Connect to the right chain, or start from an empty database.";
+      throw new ReplicaError("unreadable", message);
+    }
+    if (!create || after !== undefined) return true;
+    const record = await client.namespace.show(name, how);
+    if (record?.writer === undefined || [...(writers ?? [client.account])].every((each) => each === record.writer))
+      return record !== undefined;
+    const message = `${record.owner} has opened "${name}" for ${record.writer} alone, so the other writers can never append. Choose another name.`;
+    throw new ReplicaError("unreadable", message);
+  }
+
   async #catchUp(minHeight: number): Promise<void> {
     const { client, name, isWriter, digests, ending } = this.#context;
     let next = this.position;
@@ -133,7 +161,7 @@ export class Reader {
         batch.bytes += OVERHEAD_BYTES * frame.entries.length;
       }
       batch.bytes += OVERHEAD_BYTES + entry.data.length;
-      next = advance(next, entry, frame, digests);
+      next = { ...advance(next, entry, frame, digests), chainId: this.#chainId };
       if (batch.bytes < BATCH_BYTES_MAX && next.checkpoint?.own !== null) continue;
       await this.#apply(batch, next);
       next = this.position;
@@ -144,11 +172,13 @@ export class Reader {
 
   async #apply({ entries, frames }: Batch, next: Position): Promise<void> {
     const count = entries.length;
+    const startMs = performance.now();
     const results = await this.#call(`apply() of ${count} entries`, async () => {
       const returned = await this.#context.machine.apply(entries, cursorOf(next));
       if (Array.isArray(returned) && returned.length === count) return returned;
       throw new Error("It must return a list with one result for each entry.");
     });
+    this.machineMs += performance.now() - startMs;
     this.position = next;
     this.#readHeight = next.height;
     for (const frame of frames) this.#onApplied(frame, results.slice(frame.from, frame.to));
@@ -207,6 +237,7 @@ export class Reader {
   async #recover(error: unknown): Promise<void> {
     if (!(error instanceof ClientError)) throw error;
     const { client, name, create, ending } = this.#context;
+    if (ending.signal.aborted) return;
     const index = this.position.entries;
     this.obstacle = error;
     if (error.reason === "pruned" && !isPassing(error)) {

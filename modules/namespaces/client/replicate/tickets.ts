@@ -43,23 +43,29 @@ export function parseTicket(name: string, ticket: string): { readonly signed: Si
 
 /** The height of the block that has the frame, or undefined if none ever will. It tries until the signal aborts, and throws its reason. */
 export async function locateFrame(context: Context, signed: Signed, search: Search): Promise<number | undefined> {
-  const { signal } = search;
-  let { closedHeight } = search;
+  const closedHeight = search.closedHeight ?? (await closeFrame(context, signed, search));
+  return keepTrying(() => scan(context, signed, { closedHeight, signal: search.signal }), search);
+}
+
+/** A proven height after which no block can have the frame. It tries until the signal aborts, and throws its reason. */
+export const closeFrame = (context: Context, signed: Signed, search: Search): Promise<number> =>
+  keepTrying(() => close(context, signed, search.signal), search);
+
+async function keepTrying<Value>(step: () => Promise<Value>, { signal, onObstacle }: Search): Promise<Value> {
   for (; ; await pause(RETRY_MS, signal)) {
     signal.throwIfAborted();
     try {
-      closedHeight ??= await close(context, signed, signal);
-      if (closedHeight !== undefined) return await scan(context, signed, { closedHeight, signal });
+      return await step();
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
-      search.onObstacle(error);
+      onObstacle(error);
     }
   }
 }
 
 /** A proven height at which the transaction has expired or its nonce is used. Expiry takes minutes on an idle chain, so an empty
  *  transaction competes for the nonce. At most one of the two runs. */
-async function close({ client, name }: Context, { sender, nonce, expiryHeight }: Signed, signal: AbortSignal): Promise<number | undefined> {
+async function close({ client, name }: Context, { sender, nonce, expiryHeight }: Signed, signal: AbortSignal): Promise<number> {
   const height = (await client.namespace.show(name, { minHeight: 0, signal }))?.height ?? 0;
   if (height >= expiryHeight) return height;
   const done = new AbortController();

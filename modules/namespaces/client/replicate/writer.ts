@@ -1,5 +1,6 @@
 /** Submits entries. SM4 calls that are due together share a frame, and get the local machine's results. SM5 an entry is signed anew only
- *  after the proof that its last frame is never appended, and only while its caller waits. */
+ *  after the proof that its last frame is never appended, and only while its caller waits. SM7 it appends no more than the
+ *  machine can apply in time, and refuses the rest. */
 
 import { pause } from "../../../../client/events.ts";
 import { envelopeOf } from "../../../../client/follow.ts";
@@ -14,15 +15,17 @@ import { encodeFrame, FRAME_ID_BYTES, FRAME_SPACE_BYTES, spaceOf } from "../../w
 import { isPassing } from "../follow.ts";
 import type { Context } from "./context.ts";
 import { type EntryOutcome, ReplicaError, type SubmitOptions } from "./interface.ts";
+import { createPace, type Pace } from "./pace.ts";
 import type { OnApplied, Reader } from "./reader.ts";
-import { locateFrame, type Signed, ticketOf } from "./tickets.ts";
+import { createSharedSearch } from "./shared_search.ts";
+import { closeFrame, locateFrame, type Signed, ticketOf } from "./tickets.ts";
 
 /** One `submit`, with all its retries. */
 interface Call extends Pick<SubmitOptions, "onTicket"> {
   readonly data: Uint8Array;
   /** The frame that may append it, or has. */
   attempt?: Attempt | undefined;
-  waiter?: (PromiseWithResolvers<unknown> & { release(): void }) | undefined;
+  waiter?: (PromiseWithResolvers<unknown> & { readonly sinceMs: number; release(): void }) | undefined;
 }
 
 interface Attempt {
@@ -35,6 +38,8 @@ interface Attempt {
   results?: readonly unknown[];
   /** Set while the frame is sent or searched for. */
   driver?: AbortController | undefined;
+  /** Set while the frame is closed to free its place, after all its callers have left. */
+  closer?: AbortController;
   obstacle?: unknown;
 }
 
@@ -44,21 +49,28 @@ const QUEUED_MAX = { calls: 65_536, bytes: 16 * 1024 * 1024 } as const;
 /** The frames whose results are kept for a retry. */
 const WATCHED_MAX = 1_024;
 const RETRY_MS = 250;
+/** Once a call has waited for this share of its deadline, the backlog is no mere burst. */
+const STANDING_SHARE = 0.1;
 
 export class Writer {
   readonly #context: Context;
   readonly #reader: Reader;
   readonly #queue = new Set<Call>();
   readonly #waiting = new Set<Call>();
+  /** A signed frame stays until the machine has applied it, or never will. */
   readonly #inFlight = new Set<Attempt>();
   readonly #drivers = new Set<AbortController>();
   readonly #watched = createBoundedMap<string, Attempt>(WATCHED_MAX);
+  readonly #search = createSharedSearch(WATCHED_MAX);
+  readonly #pace: Pace;
   #queuedBytes = 0;
+  #sentEntries = 0;
   #isScheduled = false;
 
   constructor(context: Context, reader: Reader) {
     this.#context = context;
     this.#reader = reader;
+    this.#pace = createPace(context.deadlineMs);
     const { signal } = context.ending;
     signal.addEventListener("abort", () => {
       for (const call of this.#waiting) this.#giveUp(call, signal.reason);
@@ -75,6 +87,8 @@ export class Writer {
     // Anybody can copy an id into a frame of their own.
     if (attempt?.sender !== sender) return;
     attempt.results ??= results;
+    if (this.#inFlight.has(attempt))
+      this.#pace.noteApplied({ entries: results.length, machineMs: this.#reader.machineMs, nowMs: performance.now() });
     if (attempt.calls.length > 0 && attempt.calls.every(({ waiter }) => waiter !== undefined)) this.#watched.delete(id);
     for (const [at, call] of attempt.calls.entries()) this.#release(call)?.resolve(attempt.results[at]);
     // A search for the frame is needless now. A send ends by itself, and aborting it would make the client fetch its keys again.
@@ -85,7 +99,8 @@ export class Writer {
   async outcomeOf(signed: Signed, offset: number, signal: AbortSignal): Promise<EntryOutcome<unknown>> {
     const attempt = this.#watched.get(signed.id) ?? { id: signed.id, sender: signed.sender, calls: [] };
     this.#watched.set(signed.id, attempt);
-    const isAppended = await this.#settle(attempt, signed, { signal }).catch((error: unknown) => {
+    const find = (shared: AbortSignal): Promise<boolean> => this.#settle(attempt, signed, { signal: shared });
+    const isAppended = await this.#search(ticketOf(this.#context.name, signed, 0), find, signal).catch((error: unknown) => {
       const cause = this.#context.ending.signal.aborted ? error : (attempt.obstacle ?? this.#reader.obstacle ?? error);
       const ticket = ticketOf(this.#context.name, signed, offset);
       throw new ReplicaError("outcomeUnknown", "It is not known yet whether the entry is appended. Ask again.", { cause, ticket });
@@ -106,14 +121,26 @@ export class Writer {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
     }
-    const waiter = { ...Promise.withResolvers<unknown>(), release };
+    const waiter = { ...Promise.withResolvers<unknown>(), sinceMs: performance.now(), release };
     call.waiter = waiter;
     this.#waiting.add(call);
     if (ending.signal.aborted || signal?.aborted === true) this.#giveUp(call, ending.signal.reason ?? signal?.reason);
     else if (attempt !== undefined) void this.#drive(attempt);
-    else if (this.#queue.size < QUEUED_MAX.calls && this.#queuedBytes < QUEUED_MAX.bytes) this.#enqueue(call);
-    else this.#reject(call, "busy", "Too many entries wait for the chain or the machine, and this one was not appended. Slow down.");
+    else if (this.#isOverloaded(waiter.sinceMs)) this.#refuse(call);
+    else this.#enqueue(call);
     return waiter.promise;
+  }
+
+  /** A burst is let in whole, since the measured rate may be that of small batches, which cost more for each entry. */
+  #isOverloaded(nowMs: number): boolean {
+    if (this.#queue.size >= QUEUED_MAX.calls || this.#queuedBytes >= QUEUED_MAX.bytes) return true;
+    if (!this.#pace.isMeasured || this.#queue.size + this.#sentEntries < this.#pace.entriesMax) return false;
+    const [oldest] = this.#waiting;
+    return nowMs - (oldest?.waiter?.sinceMs ?? nowMs) > STANDING_SHARE * this.#context.deadlineMs;
+  }
+
+  #refuse(call: Call): void {
+    this.#reject(call, "busy", "Too many entries wait for the chain or the machine, and this one was not appended. Slow down.");
   }
 
   #release(call: Call): Call["waiter"] {
@@ -142,7 +169,8 @@ export class Writer {
     if (attempt?.calls.some((each) => isWaitingFor(attempt, each)) !== false) return;
     attempt.driver?.abort();
     attempt.driver = undefined;
-    this.#leaveFlight(attempt);
+    if (attempt.signed === undefined) this.#leaveFlight(attempt);
+    else this.#schedule();
   }
 
   #enqueue(call: Call): void {
@@ -152,7 +180,10 @@ export class Writer {
   }
 
   #leaveFlight(attempt: Attempt): void {
-    if (this.#inFlight.delete(attempt)) this.#schedule();
+    if (!this.#inFlight.delete(attempt)) return;
+    this.#sentEntries -= attempt.calls.length;
+    attempt.closer?.abort();
+    this.#schedule();
   }
 
   /** Nothing is sent before the reader has caught up once: the namespace may not exist yet. */
@@ -166,20 +197,55 @@ export class Writer {
   #flush(): void {
     this.#isScheduled = false;
     const sender = this.#context.client.account as AccountId;
-    while (this.#queue.size > 0 && this.#inFlight.size < IN_FLIGHT_MAX[this.#queuedBytes < FRAME_SPACE_BYTES ? "partial" : "full"]) {
-      const calls: Call[] = [];
+    while (this.#inFlight.size < IN_FLIGHT_MAX[this.#queuedBytes < FRAME_SPACE_BYTES ? "partial" : "full"]) {
+      const calls = this.#takeCalls();
+      if (calls.length === 0) break;
       const attempt = { id: toHex(crypto.getRandomValues(new Uint8Array(FRAME_ID_BYTES))), sender, calls };
-      let bytes = 0;
-      for (const call of this.#queue) {
-        if (bytes + spaceOf(call.data) > FRAME_SPACE_BYTES) break;
-        bytes += spaceOf(call.data);
-        this.#queue.delete(call);
-        calls.push(call);
-        call.attempt = attempt;
-      }
-      this.#queuedBytes -= bytes;
+      for (const call of calls) call.attempt = attempt;
+      if (this.#inFlight.size === 0) this.#pace.begin(this.#reader.machineMs);
       this.#inFlight.add(attempt);
+      this.#sentEntries += calls.length;
       void this.#drive(attempt);
+    }
+    if (this.#queue.size > 0) for (const attempt of this.#inFlight) void this.#close(attempt);
+  }
+
+  /** Takes the calls of the next frame from the queue. A call whose result would come too late is refused, while that is still safe. */
+  #takeCalls(): readonly Call[] {
+    const calls: Call[] = [];
+    const { entriesMax } = this.#pace;
+    const nowMs = performance.now();
+    let bytes = 0;
+    for (const call of this.#queue) {
+      const entriesAhead = this.#sentEntries + calls.length;
+      if (entriesAhead >= entriesMax || bytes + spaceOf(call.data) > FRAME_SPACE_BYTES) break;
+      // The first entry always goes, or a machine that was slow once would never be measured again.
+      if (entriesAhead > 0 && this.#pace.isTooLate({ waitedMs: nowMs - (call.waiter?.sinceMs ?? nowMs), entriesAhead })) {
+        this.#refuse(call);
+        continue;
+      }
+      bytes += spaceOf(call.data);
+      this.#queue.delete(call);
+      calls.push(call);
+    }
+    this.#queuedBytes -= bytes;
+    return calls;
+  }
+
+  /** Frees the place of a frame whose callers have left, once the machine has passed the last block that can have it. Never rejects. */
+  async #close(attempt: Attempt): Promise<void> {
+    if (attempt.signed === undefined || attempt.driver !== undefined || attempt.closer !== undefined) return;
+    const closer = new AbortController();
+    const { signal } = closer;
+    attempt.closer = closer;
+    this.#drivers.add(closer);
+    try {
+      await this.#reader.reach(await closeFrame(this.#context, attempt.signed, { signal, onObstacle: noteIn(attempt) }), signal);
+    } catch (error) {
+      if (!signal.aborted) attempt.obstacle ??= error;
+    } finally {
+      this.#drivers.delete(closer);
+      this.#leaveFlight(attempt);
     }
   }
 
@@ -200,7 +266,6 @@ export class Writer {
     } finally {
       this.#drivers.delete(driver);
       if (attempt.driver === driver) attempt.driver = undefined;
-      this.#leaveFlight(attempt);
     }
   }
 
@@ -246,16 +311,14 @@ export class Writer {
   /** Whether the frame is appended. If so, the machine has applied it. */
   async #settle(attempt: Attempt, signed: Signed, how: { readonly closedHeight?: number; readonly signal: AbortSignal }): Promise<boolean> {
     if (attempt.results !== undefined) return true;
-    const onObstacle = (error: ClientError): void => {
-      attempt.obstacle ??= error;
-    };
-    const height = await locateFrame(this.#context, signed, { ...how, onObstacle });
+    const height = await locateFrame(this.#context, signed, { ...how, onObstacle: noteIn(attempt) });
     if (height !== undefined) await this.#reader.reach(height, how.signal);
     return height !== undefined;
   }
 
   #conclude(attempt: Attempt, { isAppended, failure }: { readonly isAppended: boolean; readonly failure: unknown }): void {
     this.#watched.delete(attempt.id);
+    this.#leaveFlight(attempt);
     for (const call of attempt.calls.filter((each) => each.attempt === attempt)) {
       if (isAppended) {
         this.#reject(call, "resultLost", "The entry is applied, but its result is gone. Read the state.");
@@ -272,5 +335,11 @@ export class Writer {
 const CALLER_LEFT = new Error("A caller has left before its entry was sent.");
 
 const isWaitingFor = (attempt: Attempt, call: Call): boolean => call.attempt === attempt && call.waiter !== undefined;
+
+const noteIn =
+  (attempt: Attempt) =>
+  (error: ClientError): void => {
+    attempt.obstacle ??= error;
+  };
 
 const pauseOneTurn = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 0));
