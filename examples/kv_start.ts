@@ -1,4 +1,4 @@
-/** `node start.ts` runs four replicas, each in a process with its own validator. `node start.ts FOLDER PORT` runs one. */
+/** `node start.ts` runs four replicas, each in a process with its own validator. `node start.ts FOLDER PORT [--resume-signing]` runs one. */
 
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -7,7 +7,7 @@ import process from "node:process";
 import { createReplicaNetwork, startNode } from "../scripts/entries/node.ts";
 import { serve } from "./kv_store.ts";
 
-const [folder, port] = process.argv.slice(2);
+const [folder, port, flag] = process.argv.slice(2);
 const { API_PORT = "7000", NODE_PORT = "7100" } = process.env;
 
 if (folder === undefined) {
@@ -23,7 +23,8 @@ if (folder === undefined) {
   const { account, replicas } = JSON.parse(readFileSync(`${folder}/replica.json`, "utf8"));
   const log = (fields: object, message: string) => console.error(message, JSON.stringify(fields));
   const logger = { error: log, warn: log, info: () => undefined, debug: () => undefined };
-  await using node = await startNode({ config: `${folder}/config.json`, passphraseFile: `${folder}/passphrase`, account, logger });
+  const files = { config: `${folder}/config.json`, passphraseFile: `${folder}/passphrase` };
+  await using node = await startNode({ ...files, account, logger, resumeSigning: flag === "--resume-signing" });
   const store = await serve({ client: node.client, replicas, file: `${folder}/kv.sqlite`, port: Number(port ?? API_PORT) });
   console.log(`${folder}: process ${process.pid} serves ${store.url}`);
   if (process.connected) process.send?.("ready");

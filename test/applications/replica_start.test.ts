@@ -1,12 +1,16 @@
-/** The network and the launcher of `sealstone init --replica`. The launcher's processes are real, and their nodes and stores are stubs. */
+/** The store, the network and the launcher of `sealstone init --replica`. The launcher's processes are real, and their nodes and stores are stubs. */
 
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { copyFileSync, existsSync, readFileSync } from "node:fs";
+import { request } from "node:http";
 import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { DatabaseSync } from "node:sqlite";
 import t from "tap";
+import { createClient, testnetAccount } from "../../client/index.ts";
+import { openMachine, serve } from "../../examples/kv_store.ts";
 import { findRuntime } from "../../node/command/runtimes.ts";
 import { createReplicaNetwork } from "../../scripts/entries/node.ts";
 import { createFolder } from "./folder.ts";
@@ -17,7 +21,8 @@ t.setTimeout(300_000);
 const STUBS = `import { writeFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
 export const createReplicaNetwork = undefined;
-export async function startNode({ config }) {
+export async function startNode({ config, resumeSigning }) {
+  if (resumeSigning) writeFileSync(config + ".resumed", "");
   const { promise: ended, resolve } = Promise.withResolvers();
   const timer = setInterval(() => undefined, 1_000);
   let isAsked = false;
@@ -36,6 +41,86 @@ export async function serve({ port }) {
   if (port === Number(process.env.DIVERGED)) reject(Object.assign(new Error("differs"), { reason: "diverged" }));
   return { url: "", ended, stop: async () => resolve() };
 }`;
+
+const entriesOf = (...all) => all.map((each) => ({ data: Buffer.from(each) }));
+const writeOf = (key, value) => JSON.stringify({ key, value });
+
+t.test("the store's machine: an invalid entry gets a result, and changes nothing but the cursor", async (t) => {
+  const machine = openMachine(":memory:");
+  t.teardown(machine.close);
+  const notUtf8 = Buffer.from('{"key":"/a","value":"\xff"}', "latin1");
+  const shapes = [writeOf("/a"), writeOf("/a", {}), writeOf(["/a"], "x"), writeOf("/a\0b", "x"), writeOf("/\ud800", "x")];
+  const entries = entriesOf("set x 1", "null", "", "[".repeat(40_000), notUtf8, '{"key":"/a","value":"x","expect":null}', ...shapes);
+  t.same(
+    machine.apply(entries, "after").map(([status]) => status),
+    entries.map(() => 400),
+  );
+  t.same([machine.get("/a"), machine.digest(), machine.cursor()], [null, "", "after"]);
+  machine.apply(entriesOf(writeOf("/a", "x\0y")), "later");
+  t.equal(machine.get("/a"), "x\0y");
+});
+
+t.test("SM8: the store's digest is of the stored rows, and not of the requests", async (t) => {
+  const { path } = createFolder(t);
+  const digests = ["SELECT 1", "SELECT 2", "ALTER TABLE kv ADD COLUMN clock DEFAULT 1"].map((change, at) => {
+    const file = join(path, `${at}.sqlite`);
+    const machine = openMachine(file);
+    using other = new DatabaseSync(file);
+    other.exec(change);
+    machine.apply(entriesOf(writeOf("/a", "x")), "after");
+    t.teardown(machine.close);
+    return machine.digest();
+  });
+  t.same(
+    digests.map((digest) => digest === digests[0]),
+    [true, true, false],
+  );
+});
+
+t.test("the store's machine: after a kill it keeps its own log, and never applies that to a copy", async (t) => {
+  const { path } = createFolder(t);
+  const [own, other, killed, replaced] = ["own", "other", "killed", "replaced"].map((name) => join(path, name));
+  for (const [file, value] of [
+    [own, "own"],
+    [other, "copied"],
+  ]) {
+    const machine = openMachine(file);
+    t.teardown(machine.close);
+    machine.apply(entriesOf(writeOf("/a", value)), value);
+  }
+  for (const suffix of ["", "-wal"]) copyFileSync(own + suffix, killed + suffix);
+  copyFileSync(`${own}-wal`, `${replaced}-wal`);
+  using source = new DatabaseSync(other);
+  source.exec(`VACUUM INTO '${other}.copy'`);
+  copyFileSync(`${other}.copy`, replaced);
+  const machines = [openMachine(killed), openMachine(replaced)];
+  t.same(
+    machines.map((machine) => `${machine.get("/a")} ${machine.cursor()}`),
+    ["own own", "copied copied"],
+  );
+  for (const machine of machines) machine.close();
+});
+
+t.test("the store's API refuses a foreign host name, and what it does not know", async (t) => {
+  const client = createClient({ account: testnetAccount(0), fetch: () => Promise.reject(new Error("down")) });
+  const { url, stop } = await serve({ client, replicas: [client.account], file: ":memory:", port: 0 });
+  t.teardown(stop);
+  const cases = [
+    ["GET /a?stale", "localhost", undefined, 200],
+    ["GET /a?stale", "page.example", undefined, 403],
+    ["GET /a?stale=false", "localhost", undefined, 400],
+    ["PUT /a?expected=y", "localhost", '{"value":"x"}', 400],
+    ["PUT /a", "localhost", '{"value":"x","expect":"y"}', 400],
+    ["PUT /a", "localhost", '{"value":"x","key":"/b"}', 400],
+    ["PUT /a", "localhost", "null", 400],
+  ];
+  for (const [line, host, body, status] of cases) {
+    const [method, path] = line.split(" ");
+    const headers = { host, "content-length": body?.length ?? 0 };
+    const [response] = await once(request(url + path, { method, headers, agent: false }).end(body), "response");
+    t.equal(response.resume().statusCode, status, `${line} ${body}`);
+  }
+});
 
 t.test("init --replica", async (t) => {
   const { path, write } = createFolder(t);
@@ -72,6 +157,15 @@ t.test("init --replica", async (t) => {
   await t.test("SM8: the validator of a diverged replica runs on, since the others need a quorum to report anew", async (t) => {
     t.match(await launch({ DIVERGED: "7001" }), { code: 1 });
     t.notOk(existsSync(`${configs[1]}.unasked`));
+  });
+
+  await t.test("one replica takes --resume-signing, for a lost disk", async (t) => {
+    const options = { cwd: path, env: { ...process.env, TAKEN: "7003" }, timeout: 60_000 };
+    spawnSync(findRuntime("node").executable, ["start.ts", "network/127.0.0.1/v3", "7003", "--resume-signing"], options);
+    t.same(
+      configs.map((file) => existsSync(`${file}.resumed`)),
+      [false, false, false, true],
+    );
   });
 
   await t.test("the launcher reports a replica that could not start", async (t) => {
