@@ -22,8 +22,8 @@ export const REPAYMENT_COMMANDS: CommandTable = {
       const payments = parseClaims(await readTextFile(file, "the file of claims", tableBytesMax()), file);
       return client.repay({ market, payments, prove: false });
     },
-    text({ total, announcements }, { market }) {
-      const what = `${total} from the fund of ${market}`;
+    text({ total, skipped, announcements }, { market }) {
+      const what = `${total} from the fund of ${market}${skipped === 0 ? "" : ` (rows that were paid before: ${skipped})`}`;
       const numbers = announcements.map(({ announcement }) => announcement).join(", ");
       return numbers === "" ? `repaid ${what}` : `announced the repayment of ${what} as number ${numbers}; see: sealstone venue show`;
     },
