@@ -22,6 +22,7 @@ import type { SigningStop, StopChange } from "../types/votes/signing_stop.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import type { Certificate, SignedVote, VoteKind, VotePayload } from "../types/votes/vote.ts";
 import type { EpochStart } from "./epoch_start.ts";
+import type { TimeFloor } from "./time_floor.ts";
 
 /** view: the deadline of the current view. propose: the leader's heartbeat or pacing, and other short waits. resend: repeats messages while
  *  there is no progress. proof: the postponed check of commit votes. Setting a timer replaces the one of the same name (R5, SP14). */
@@ -207,6 +208,8 @@ export interface ConsensusOptions {
   readonly fastFromHeight?: (() => Height | undefined) | undefined;
   /** Returns the rule changes in force at an executed height. Without this option the chain is at revision 0 (RV3). */
   readonly changesAt?: ((height: Height) => Changes) | undefined;
+  /** Shared by the cores that follow each other in one process, so that a new epoch or lease does not forget the observed time (R14). */
+  readonly timeFloor?: TimeFloor | undefined;
   readonly harness?: ConsensusHarness;
 }
 
@@ -218,6 +221,8 @@ export interface ConsensusHarness {
   readonly isKeyShared?: boolean;
   /** Skips the startup double-sign check (R16), because no peer could answer it. */
   readonly skipsDoubleSignCheck?: boolean;
+  /** Block time has no lower bound (R14), because the harness delivers blocks at arbitrary times. */
+  readonly acceptsOldBlocks?: boolean;
 }
 
 /** A certificate that is still incomplete, and who has voted for it. */

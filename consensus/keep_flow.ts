@@ -14,13 +14,16 @@ import type { NoFcProof } from "../types/votes/no_fc_proof.ts";
 import type { SignedVote, VotePayload } from "../types/votes/vote.ts";
 import type { TreeBlock } from "./block_tree.ts";
 import { mayBeFast } from "./fast_blocks.ts";
-import { canSign, emit, type Keeping, type Machine, weightOf } from "./machine.ts";
+import { canSign, emit, isTooOld, type Keeping, type Machine, weightOf } from "./machine.ts";
 import { earlyByMs } from "./proposal_check.ts";
 import { fastVoteOf, validateKeep } from "./safety_rules.ts";
 import { cast, signingState } from "./signing.ts";
 import { confirmSlot, hasFastVote } from "./vote_flow.ts";
 
-/** Signs the keep votes that are possible now. Returns when to retry, if a block is missing or its time is ahead of our clock. */
+/** A block that is too old is kept only after this long. If no honest validator has voted for it, a TC ends the view before (FF6). */
+export const OLD_BLOCK_KEEP_DELAY_MS = 2_000;
+
+/** Signs the keep votes that are possible now. Returns when to retry, if a block is missing or its time is out of bounds. */
 export function castKeeps(machine: Machine): number | undefined {
   if (!machine.records.get(machine.view).hasTimedOut || !canSign(machine) || machine.options.fastFromHeight?.() === undefined)
     return undefined;
@@ -42,7 +45,7 @@ export function castKeeps(machine: Machine): number | undefined {
 
 /** Returns the current view's keep state, and creates it if needed. Call it only after giving up on the view. */
 export function keepingOf(machine: Machine): Keeping {
-  machine.keeping ??= { kept: new Map(), asked: new Map(), hasOwnNoFcProof: false };
+  machine.keeping ??= { sinceMs: machine.nowMs, kept: new Map(), asked: new Map(), hasOwnNoFcProof: false };
   return machine.keeping;
 }
 
@@ -64,7 +67,7 @@ function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: VotePayload
 }
 
 /** Signs a keep vote if the block is valid and may be fast. Its header, leader and parent certificate were checked when it was connected,
- *  and a fast block skips no view, so no TC is needed. Returns when to retry if the block's time is ahead of our clock (FF6). */
+ *  and a fast block skips no view, so no TC is needed. Returns when to retry if the block's time is out of bounds (FF6). */
 function keepIfValid(
   machine: Machine,
   keeping: Keeping,
@@ -78,6 +81,8 @@ function keepIfValid(
   const waivedInMs = block.heldSinceMs + (header.timeMs - parent.timeMs) - machine.nowMs;
   const waitMs = Math.min(earlyByMs(header, parent, machine.wallMs), waivedInMs);
   if (waitMs > 0) return machine.nowMs + waitMs;
+  const oldBlockDueMs = keeping.sinceMs + OLD_BLOCK_KEEP_DELAY_MS;
+  if (machine.nowMs < oldBlockDueMs && isTooOld(machine, header.timeMs)) return oldBlockDueMs;
   keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
   const { blockHash } = block;
   const hasOwnNoFcProof = keeping.hasOwnNoFcProof || isFastVoteDisowned(machine);

@@ -21,6 +21,7 @@ import { foldPauses, leaderOf, type Pauses, type ScheduleBlock, scheduleHeight }
 import type { Pacemaker } from "./pacemaker.ts";
 import type { SeenProposals } from "./proposal_check.ts";
 import type { RecordGain, Records } from "./records.ts";
+import type { TimeFloor } from "./time_floor.ts";
 import type { Slot, VoteCollector } from "./vote_collector.ts";
 
 /** Bounds on blocks requested by hash: how many at a time, and how far above the highest connected block. Catch-up fetches anything
@@ -57,6 +58,7 @@ export interface DoubleSignCheck {
 /** The keep votes that we have signed (`kept`) and the blocks that we have requested (`asked`) since we gave up on the current view. This
  *  is not stored, so a restart repeats the work (FF6, FF7). */
 export interface Keeping {
+  readonly sinceMs: MonotonicMs;
   readonly kept: Map<BlockHash, VotePayload>;
   readonly asked: Map<BlockHash, { readonly count: number; readonly againMs: number }>;
   /** The proof that the block of our own fast vote cannot be fast-finalized was handed to storage. */
@@ -84,6 +86,7 @@ export interface Machine {
   /** Keep votes that arrived before any fast vote for their block, by view and validator. Past views are pruned (FF12). */
   readonly earlyKeeps: Map<View, Map<ValidatorIndex, Slot>>;
   readonly pacemaker: Pacemaker;
+  readonly timeFloor: TimeFloor;
   /** The first proposal of each view and proposer. */
   readonly seen: SeenProposals<SeenProposal>;
   /** Final blocks of the schedule window, ascending, the root last. */
@@ -158,6 +161,14 @@ export function unfinalHeightsOf({ certificates, tree }: Machine): number {
 /** True if this validator may sign at all. Each kind of signature also has its own safety rule (R16, R17). */
 export const canSign = ({ self, stop, doubleSignCheck }: Machine): boolean =>
   self !== undefined && stop === undefined && doubleSignCheck.isOver;
+
+/** True if a block of the current view with this time is too old for our vote (R14). */
+export function isTooOld(machine: Machine, timeMs: TimestampMs): boolean {
+  const { timeFloor, view, pacemaker, options } = machine;
+  if (options.harness?.acceptsOldBlocks === true) return false;
+  const validatorCount = options.validators.set.validators.length;
+  return timeFloor.isTooOld(timeMs, machine, { view, quorumWaitMs: pacemaker.turn.quorumWaitMs, validatorCount });
+}
 
 export function weightOf(machine: Machine, indices: Iterable<ValidatorIndex>): number {
   let weight = 0;

@@ -28,6 +28,7 @@ import { aheadByMs, createSeenProposals } from "./proposal_check.ts";
 import { insertBlock } from "./proposal_flow.ts";
 import { createRecords } from "./records.ts";
 import { castAgain } from "./resend.ts";
+import { TimeFloor } from "./time_floor.ts";
 import { createVoteCollector } from "./vote_collector.ts";
 
 /** The state before the first input. A stored certificate with an unrecorded signature of ours shows a rollback, and stops signing. */
@@ -60,6 +61,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     votes: createVoteCollector(options),
     earlyKeeps: new Map(),
     pacemaker: createPacemaker(options.config, weights),
+    timeFloor: options.timeFloor ?? new TimeFloor(),
     seen: createSeenProposals(),
     finalBlocks: scheduleBlocks(recovered, start),
     pendingCommits: new Set(

@@ -12,7 +12,7 @@ import { INLINE_TIMEOUT_CERTIFICATES_MAX, RANGE_CERTIFICATES_MAX } from "../type
 import type { VotePayload } from "../types/votes/vote.ts";
 import type { ParentFacts, TreeBlock } from "./block_tree.ts";
 import { isFastBlock } from "./fast_blocks.ts";
-import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, persist } from "./machine.ts";
+import { bestParentOf, canSign, emit, finalViewOf, isTooOld, leaderUnder, type Machine, persist } from "./machine.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
 import { payloadOnGivingUp, type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
 import { isCommitInherited, isFastVotePostponed } from "./takeover.ts";
@@ -66,6 +66,10 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   if (block.body !== "valid") return undefined;
   const earlyMs = earlyByMs(header, parentOf(machine, block), machine.wallMs);
   if (earlyMs > 0) return clockRecheckAtMs(machine, earlyMs);
+  if (isTooOld(machine, header.timeMs)) {
+    machine.timeFloor.noteRefused(header.view);
+    return undefined;
+  }
   if (isRaiseRefused(machine, block)) return undefined;
   // A standby that can vote has caught up, and follows the normal timeouts from here on (takeover.ts).
   machine.isTakingOver = false;

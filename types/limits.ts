@@ -59,6 +59,8 @@ export const BUNDLE_TRANSACTIONS_MAX = 128;
 export const BLOCK_DECRYPTIONS_MAX = BLOCK_SEALED_MAX + 1;
 /** A block's time may be at most this far ahead of a voter's clock (R14), in ms. */
 export const BLOCK_TIME_DRIFT_MS_MAX = 2_000;
+/** However long a view may take, a block that is older than this gets no vote (R14), in ms. */
+export const BLOCK_AGE_MS_MAX = 10_000;
 
 /** Blocks in one range response, and their summed encoded size in bytes. */
 export const RANGE_BLOCKS_MAX = 256;

@@ -1,14 +1,16 @@
 /** Block time against the true time, as docs/concepts/time.md promises it (R14, FF6). `validity.ts` checks that it never goes back.
  *
- *  Both bounds follow from the order of events and assume no speed, so a slow machine cannot break them. Every clock reading that dates
- *  or admits a block comes after an ancestor of that block was signed, and before the block is final. */
+ *  All bounds follow from the order of events and assume no speed, so a slow machine cannot break them. Every clock reading that dates
+ *  or admits a block comes after an ancestor of that block was signed, and before the block is final. A vote comes after its
+ *  block was signed. */
 
 import { hasFastFinality } from "../scenario/finality.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { hasSigner } from "../scenario/signer_plan.ts";
+import type { TraceEvent, TraceEventOf } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
-import { createClockOffsets, type Span } from "./clock_offsets.ts";
+import { type ClockOffsets, createClockOffsets, type Span } from "./clock_offsets.ts";
 import { CHAIN_EVENTS, type FinalBlockSeen, type FinalChain } from "./final_chain.ts";
 import { createQuorum } from "./quorum.ts";
 import { holderOf, holdersOf } from "./sets.ts";
@@ -16,6 +18,7 @@ import { reporterOf } from "./violations.ts";
 
 /** R14, FF1: copied from the specification, not imported from the product. */
 const DRIFT_MS_MAX = 2_000;
+const AGE_MS_MAX = 10_000;
 const FAST_STEP_MS_MAX = 2_000;
 /** The fastest that `clockDrift` lets a clock run. */
 const CLOCK_RATE_MAX = 1.5;
@@ -34,6 +37,7 @@ export function createBlockTimeChecker(
   const quorum = createQuorum(cluster.weights);
   const isFast = hasFastFinality(scenario);
   const signedAtUs = new RecentMap<string, number>(PROPOSALS_MAX, cluster.window);
+  const oldVotes = createOldVoteCheck(cluster, { ...options, clocks });
   /** When the newest final block with a known signing time was signed. */
   let ancestorUs = 0;
 
@@ -80,7 +84,7 @@ export function createBlockTimeChecker(
 
   return {
     invariant: "blockTime",
-    interests: [...CHAIN_EVENTS, "fault"],
+    interests: [...CHAIN_EVENTS, "fault", "signedVote"],
     observe(event) {
       if (event.type === "fault") clocks.observe(event);
       // The other node of a validator with a remote signer may have signed the same block earlier.
@@ -89,7 +93,49 @@ export function createBlockTimeChecker(
         if (!signedAtUs.has(blockHash)) signedAtUs.set(blockHash, event.atUs);
       }
       const violations = chain.read(event).map((seen) => validate(seen, event.atUs));
-      return violations.find((violation) => violation !== undefined);
+      return violations.find((violation) => violation !== undefined) ?? oldVotes(event);
     },
+  };
+}
+
+/** The lower bound: an honest validator gives no prepare or fast vote to a block that was too old already when it was signed. Only votes
+ *  within one rotation after a timely final block are checked, since the validator may have suspended the bound later. */
+function createOldVoteCheck(
+  cluster: CheckedCluster,
+  options: { readonly chain: FinalChain; readonly genesisTimeMs: number; readonly isSimulated: boolean; readonly clocks: ClockOffsets },
+): (event: TraceEvent) => Violation | undefined {
+  const { chain, genesisTimeMs, clocks } = options;
+  const errorMs = options.isSimulated ? 0 : TRACE_ERROR_MS_MAX;
+  const ageWhenSignedMs = new RecentMap<string, number>(PROPOSALS_MAX, cluster.window);
+  const timelyViews = new Map<number, number>();
+  const ageMsAt = (atUs: number, timeMs: number): number => genesisTimeMs + atUs / 1_000 - timeMs;
+
+  function noteFinalized({ validator, atUs, blocks }: TraceEventOf<"finalized">): void {
+    const { aheadMs } = clocks.rangeOf(validator, { fromUs: 0, toUs: atUs });
+    const timely = blocks.findLast(({ header }) => ageMsAt(atUs, header.timeMs) + aheadMs + errorMs < DRIFT_MS_MAX);
+    if (timely !== undefined) timelyViews.set(validator, timely.header.view);
+  }
+
+  function validateVote({ validator, atUs, vote }: TraceEventOf<"signedVote">): Violation | undefined {
+    const { kind, view, blockHash } = vote.ballot;
+    const ageMs = kind === "vote" || kind === "fastVote" ? ageWhenSignedMs.get(blockHash) : undefined;
+    const timelyView = timelyViews.get(validator);
+    if (ageMs === undefined || timelyView === undefined || view > timelyView + holdersOf(cluster).length) return undefined;
+    // The time that a validator has observed may trail its clock by the allowed drift, and by what that clock was behind earlier.
+    const { behindMs } = clocks.rangeOf(validator, { fromUs: 0, toUs: atUs });
+    if (ageMs <= AGE_MS_MAX + DRIFT_MS_MAX + behindMs + errorMs) return undefined;
+    const block = `the block of view ${view}, which was ${Math.floor(ageMs)} ms old when it was signed`;
+    const clock = `its clock was at most ${Math.ceil(behindMs)} ms behind`;
+    return reportViolation(atUs, [validator], `Validator ${validator} voted for ${block}, while ${clock}.`);
+  }
+
+  return (event) => {
+    if (event.type === "finalized") noteFinalized(event);
+    if (event.type === "signedProposal") {
+      const { header } = event.proposal;
+      const blockHash = chain.hashOf(header);
+      if (!ageWhenSignedMs.has(blockHash)) ageWhenSignedMs.set(blockHash, ageMsAt(event.atUs, header.timeMs));
+    }
+    return event.type === "signedVote" && !event.isResend && cluster.honest.has(event.validator) ? validateVote(event) : undefined;
   };
 }

@@ -1,6 +1,7 @@
 /** Assembles the replica's components from recovered state. */
 
 import type { ConsensusInput, RecoveredConsensus } from "../../consensus/interface.ts";
+import { TimeFloor } from "../../consensus/time_floor.ts";
 import { assert } from "../../types/assert.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { AccountId, TransactionHash } from "../../types/ids.ts";
@@ -80,17 +81,18 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
 function assemble(options: ReplicaOptions & { readonly hasOlderSigner?: () => boolean }, given: Pick<Context, "feed" | "lease">): Context {
   const { ledger, recovered } = options;
   const application = ledger.view;
+  const parts = { ...options, timeFloor: new TimeFloor() };
   /** R17: the operator's confirmation covers one start. A later stop lasts until the chain names this store (E24). */
   const nextEpochContext: Epochs["contextOf"] = (membership, before) =>
     createEpochContext(
-      { ...options, resumesSigning: before.consensus.status.isResuming },
+      { ...parts, resumesSigning: before.consensus.status.isResuming },
       membership,
       recoveredAt(context, before, membership),
     );
   const epochs =
     options.epochs && createEpochs(options.epochs, nextEpochContext, createReports(options, options.epochs.violationReports ?? []));
   const membership = firstMembershipOf(options);
-  const epochContext = createEpochContext(options, membership, recovered.consensus);
+  const epochContext = createEpochContext(parts, membership, recovered.consensus);
   const { config } = epochContext;
   const { finalHead } = recovered.consensus;
   const pools = createPools(options, () => sealing?.pool, {
@@ -115,7 +117,7 @@ function assemble(options: ReplicaOptions & { readonly hasOlderSigner?: () => bo
     isObserver: epochContext.self === undefined,
     consensus: epochContext.consensus,
     epochs,
-    epochContextOf: (role, known) => createEpochContext(options, role, known),
+    epochContextOf: (role, known) => createEpochContext(parts, role, known),
     isFinalityProven: (certificate) => context.epochContext.isFinalityProven(certificate),
     isJustified: (block) => context.epochContext.isJustified(block),
     application,

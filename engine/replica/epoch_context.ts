@@ -5,6 +5,7 @@ import { isBlockJustified, isFinalityProven } from "../../consensus/certificate_
 import { createConsensus } from "../../consensus/core.ts";
 import type { EpochStart } from "../../consensus/epoch_start.ts";
 import type { Consensus, RecoveredConsensus } from "../../consensus/interface.ts";
+import type { TimeFloor } from "../../consensus/time_floor.ts";
 import type { ApplicationView } from "../../types/application_view.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { Block } from "../../types/blocks/block.ts";
@@ -37,6 +38,7 @@ export function createEpochContext(
     readonly verifyEd25519: VerifyEd25519;
     readonly config: ReplicaConfig;
     readonly ledger: { readonly view: ApplicationView };
+    readonly timeFloor: TimeFloor;
     readonly resumesSigning?: boolean;
     readonly hasOlderSigner?: () => boolean;
   },
@@ -54,6 +56,7 @@ export function createEpochContext(
       config: config.consensus,
       recovered: membership.start === undefined ? recovered : ofEpoch(recovered, membership.domain),
       resumesSigning: parts.resumesSigning,
+      timeFloor: parts.timeFloor,
       hasOlderSigner: parts.hasOlderSigner,
       fastFromHeight: () => parts.ledger.view.query("fastFromHeight"),
       changesAt: (height) => parts.ledger.view.query("changesAt", height),

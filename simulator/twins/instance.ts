@@ -76,6 +76,7 @@ function coreOf({ fixture, scenario }: Stage, validator: number, closing: FinalH
     leaderOf: (view: number) => leaders[view - 1],
     isKeyShared: scenario.twins.includes(validator),
     skipsDoubleSignCheck: true,
+    acceptsOldBlocks: true,
   };
   const given = fixture.options(validator, harness, closing);
   const config = scenario.sealed === true ? { ...given.config, proofDelayMs: given.config.resendMs / 2 } : given.config;

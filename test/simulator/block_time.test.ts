@@ -8,29 +8,38 @@ import { runScenario } from "../../simulator/run.ts";
 
 interface FinalBlock {
   readonly atMs: number;
+  readonly signedMs?: number;
   readonly timeMs: number;
   readonly proposer: number;
 }
 
-/** The blocks that validator 3 executes from 3 s to 8 s. Times count from genesis. */
-function blocksWith(faults: readonly object[]): readonly FinalBlock[] {
+/** The blocks that validator 3 executes from 3 s to `untilMs`. Times count from genesis. */
+function blocksWith(faults: readonly object[], { untilMs = 8_000, finality = "classic" } = {}): readonly FinalBlock[] {
   const { scenario } = parseScenario({
     version: 1,
     application: "null",
     protocol: { heartbeatMs: 200, deltaMsMin: 50, deltaMsMax: 200 },
-    workload: { clients: 0 },
+    ...(finality === "fast" ? { finality, workload: { perSecond: 5 } } : { workload: { clients: 0 } }),
     faults,
-    phases: { faultsMs: 8_000 },
+    phases: { faultsMs: untilMs },
   });
   const blocks: FinalBlock[] = [];
+  const signedAtMs = new Map<number, number>();
   function observe(event: TraceEvent): void {
+    if (event.type === "signedProposal" && !signedAtMs.has(event.proposal.header.view))
+      signedAtMs.set(event.proposal.header.view, event.atUs / 1_000);
     if (event.type !== "finalized" || event.validator !== 3) return;
     for (const { header } of event.blocks)
-      blocks.push({ atMs: event.atUs / 1_000, timeMs: header.timeMs - GENESIS_TIME_MS, proposer: header.proposer });
+      blocks.push({
+        atMs: event.atUs / 1_000,
+        signedMs: signedAtMs.get(header.view),
+        timeMs: header.timeMs - GENESIS_TIME_MS,
+        proposer: header.proposer,
+      });
   }
   const { violation } = runScenario(scenario, { modules: [], observers: [observe] });
   if (violation !== undefined) throw new Error(violation.detail);
-  const during = blocks.filter(({ atMs }) => atMs > 3_000 && atMs < 8_000);
+  const during = blocks.filter(({ atMs }) => atMs > 3_000 && atMs < untilMs);
   if (during.length < 3) throw new Error("the chain did not go on");
   return during;
 }
@@ -48,10 +57,10 @@ t.test("R14: half of the clocks are ahead, they lose their turns and block time 
 });
 
 t.test("R14: half of the clocks are behind, block time stands until they reach it, and then follows them", async (t) => {
-  const blocks = blocksWith(skews([0, 1], "-4s"));
+  const blocks = blocksWith(skews([0, 1], "-12s"), { untilMs: 18_000 });
   t.ok(blocks.every(({ proposer }) => proposer < 2));
-  t.strictSame(stepsOf(blocks.filter(({ atMs }) => atMs < 4_500)), [1]);
-  t.ok(blocks.slice(-3).every(({ atMs, timeMs }) => isRight({ atMs: atMs - 4_000, timeMs, proposer: 0 })));
+  t.strictSame(stepsOf(blocks.filter(({ atMs }) => atMs < 12_500)), [1]);
+  t.ok(blocks.slice(-3).every(({ atMs, timeMs }) => isRight({ atMs: atMs - 12_000, timeMs, proposer: 0 })));
 });
 
 t.test("R14: a quorum's clocks were ahead, block time stays there and moves by 1 ms a block", async (t) => {
@@ -72,4 +81,35 @@ t.test("R14: after a halt, at most the blocks proposed before it have the old ti
   const blocks = blocksWith([{ type: "partition", groups: halves, at: "1s", for: "4s" }]);
   t.ok(blocks.every(({ atMs }) => atMs > 5_000));
   t.ok(blocks.slice(2).every(isRight));
+});
+
+const everybody = [0, 1, 2, 3];
+const HALTS = {
+  partition: [{ type: "partition", groups: [everybody.slice(0, 2), everybody.slice(2)], at: "1s", for: "15s" }],
+  restart: everybody.map((validator) => ({ type: "kill", validator, at: "1s", for: "15s" })),
+};
+
+t.test("R14: whoever leads first after a halt, a slow clock gets no block with the old time", async (t) => {
+  for (const [name, halt] of Object.entries(HALTS))
+    for (const finality of ["classic", "fast"])
+      for (const slow of everybody) {
+        const blocks = blocksWith([...skews([slow], "-10m"), ...halt], { untilMs: 23_000, finality });
+        const old = blocks.filter(({ signedMs, timeMs }) => signedMs > 16_000 && signedMs - timeMs > 2_600);
+        t.strictSame(old, [], `${name}, ${finality}, validator ${slow}`);
+      }
+});
+
+t.test("R14: wrong clocks that a quorum needs, the chain goes on after a halt", async (t) => {
+  const cases = {
+    "half are ahead": skews([0, 1], "10m"),
+    "half are behind": skews([0, 1], "-10m"),
+    "one is behind and one is down": [...skews([0], "-10m"), { type: "kill", validator: 1, at: "17s", for: "11s" }],
+    "all were ahead, and half still are": [
+      ...skews([0, 1], "10m", { at: "300ms" }),
+      ...skews([2, 3], "10m", { at: "300ms", for: "600ms" }),
+    ],
+  };
+  for (const [name, clocks] of Object.entries(cases))
+    for (const [kind, halt] of Object.entries(HALTS))
+      t.ok(blocksWith([...clocks, ...halt], { untilMs: 28_000 }).filter(({ atMs }) => atMs > 23_000).length >= 3, `${name}, ${kind}`);
 });

@@ -56,6 +56,8 @@ export function createDriver(
     readonly config?: Partial<ConsensusConfig>;
     /** It waits for what others hold of its signatures (R16). */
     readonly mustObserve?: boolean;
+    /** R14's lower bound applies. Otherwise it does not, since `headerOver` dates a block 1 ms after its parent, whatever the clock says. */
+    readonly refusesOldBlocks?: boolean;
     readonly resumesSigning?: boolean;
     readonly fastFromHeight?: number;
     /** Left out: the latest. */
@@ -69,7 +71,7 @@ export function createDriver(
   const core = createConsensus({
     ...given,
     config: { ...given.config, ...options.config },
-    ...(mustObserve === true ? { harness: {} } : {}),
+    harness: { ...(mustObserve === true ? {} : given.harness), acceptsOldBlocks: options.refusesOldBlocks !== true },
     resumesSigning,
     fastFromHeight: () => options.fastFromHeight,
     changesAt: () => changesOf(options.revision ?? LATEST_REVISION),

@@ -55,7 +55,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
   },
   validity: { holds: "Honest validators vote only for valid blocks.", broken: "An honest validator voted for an invalid block" },
   blockTime: {
-    holds: "Block time is at most 2 s ahead of a quorum's clocks, and an honest leader moves it up to its own clock.",
+    holds: "Block time is at most 2 s ahead of a quorum's clocks, and no honest validator votes for a block over 12 s old.",
     broken: "The time of a final block is too far from the true time",
   },
   signedOnce: { holds: "No honest validator ever double-signs, even across restarts.", broken: "An honest validator double-signed" },

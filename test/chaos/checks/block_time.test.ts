@@ -6,7 +6,8 @@ import { createFinalChain } from "../../../chaos/checks/final_chain.ts";
 import type { Scenario } from "../../../chaos/scenario/manifest.ts";
 import { GENESIS_TIME_MS } from "../../../chaos/workload/fixture.ts";
 import { TimestampMs } from "../../../types/ids.ts";
-import { fault, finalizes, firstViolation, fixtureOf, makeChain, proposes, SCENARIO, type Untimed } from "./history.ts";
+import { payloadOf } from "../../support/consensus_fixture.ts";
+import { fault, finalizes, firstViolation, fixtureOf, makeChain, proposes, SCENARIO, signs, type Untimed } from "./history.ts";
 
 interface Run {
   /** Of two blocks: the time in the header. Validator 1 signs the first at 10 s, and the second is final at `finalMs`. */
@@ -73,3 +74,28 @@ t.test("CF19 blockTime: a slow process, which finalizes late or misses the end o
   t.equal(check({ timesMs: [5_000, 5_001], faults: skew(2, -5_000, 1_000), isSimulated: false }), undefined);
   t.match(check({ timesMs: [5_000, 5_001], isSimulated: false }), /before an ancestor was signed/);
 });
+
+t.test(
+  "R14 blockTime: a vote for a block over 12 s old, fires, unless the voter's clock was behind or a rotation has failed",
+  async (t) => {
+    function checkVote({ signedMs, view = 2, kind = "vote", faults = [], byzantine = [2] }) {
+      const fixture = fixtureOf({ byzantineValidators: byzantine });
+      const dated = (ms: number) => ({ timeMs: TimestampMs.of(GENESIS_TIME_MS + ms) });
+      const [parent, block] = makeChain(fixture, [
+        { view: 1, change: dated(1_000) },
+        { view, change: dated(1_001) },
+      ]);
+      const events = [
+        ...[proposes(1, parent.proposal), ...finalizes(0, parent)].map((event) => at(1_000, event)),
+        ...[proposes(2, block.proposal), signs(fixture, 0, payloadOf(kind, block.header))].map((event) => at(signedMs, event)),
+      ];
+      const options = { chain: createFinalChain(fixture.cluster), scenario: SCENARIO, genesisTimeMs: GENESIS_TIME_MS, isSimulated: true };
+      return firstViolation(createBlockTimeChecker(fixture.cluster, options), [...faults, ...events])?.detail;
+    }
+    t.equal(checkVote({ signedMs: 13_001 }), undefined);
+    for (const change of [{}, { kind: "fastVote" }, { view: 5 }, { faults: skew(2, -60_000) }])
+      t.match(checkVote({ signedMs: 13_002, ...change }), /Validator 0 voted for the block of view \d, which was 12001 ms old/);
+    for (const change of [{ kind: "commit" }, { view: 6 }, { faults: skew(0, -1) }, { byzantine: [0] }])
+      t.equal(checkVote({ signedMs: 13_002, ...change }), undefined, JSON.stringify(change));
+  },
+);

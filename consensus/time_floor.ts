@@ -1,0 +1,46 @@
+/** The lower bound of block time: a block that is too old gets no vote of ours (R14). Like the upper bound, it makes no block invalid.
+ *
+ *  A block's age is measured against the earlier of two clocks: our wall clock, and the *observed time*, which is the time of a timely
+ *  final block plus the monotonic time since it arrived. So a wall clock that jumps ahead does not make correct blocks look old.
+ *
+ *  Slow clocks vote only for old blocks, and a quorum may need them. So the bound is suspended once a whole rotation of views has passed
+ *  without a timely final block. Nothing here is stored, and a restarted node goes by its wall clock. */
+
+import type { Moment, MonotonicMs, TimestampMs, View } from "../types/ids.ts";
+import { BLOCK_AGE_MS_MAX, BLOCK_TIME_DRIFT_MS_MAX } from "../types/limits.ts";
+
+/** The view that we are in, with how long it waits for its quorum certificate, and the number of validators. */
+export interface CurrentView {
+  readonly view: View;
+  readonly quorumWaitMs: number;
+  readonly validatorCount: number;
+}
+
+export class TimeFloor {
+  /** The observed time minus the monotonic clock. It never falls, so neither faulty leaders nor late blocks can set it back. */
+  #observedOffsetMs: number | undefined;
+  /** The first view in which we have refused a block since the last timely final one. */
+  #refusedView: View | undefined;
+
+  /** True if a block with this time is older than the allowed clock difference plus the time that its view may take. */
+  isTooOld(timeMs: TimestampMs, moment: Moment, { view, quorumWaitMs, validatorCount }: CurrentView): boolean {
+    if (this.#refusedView !== undefined && view >= this.#refusedView + validatorCount) return false;
+    return this.#presentMs(moment) - timeMs > Math.min(BLOCK_AGE_MS_MAX, BLOCK_TIME_DRIFT_MS_MAX + quorumWaitMs);
+  }
+
+  noteRefused(view: View): void {
+    this.#refusedView ??= view;
+  }
+
+  /** A final block is *timely* if it arrived no older than the allowed clock difference. It shows that a quorum accepts our time. */
+  noteFinal({ timeMs, arrivedMs }: { readonly timeMs: TimestampMs; readonly arrivedMs: MonotonicMs }, moment: Moment): void {
+    const ageOnArrivalMs = this.#presentMs(moment) - (moment.nowMs - arrivedMs) - timeMs;
+    if (ageOnArrivalMs > BLOCK_TIME_DRIFT_MS_MAX) return;
+    this.#observedOffsetMs = Math.max(this.#observedOffsetMs ?? Number.NEGATIVE_INFINITY, timeMs - arrivedMs);
+    this.#refusedView = undefined;
+  }
+
+  #presentMs({ nowMs, wallMs }: Moment): number {
+    return this.#observedOffsetMs === undefined ? wallMs : Math.min(wallMs, nowMs + this.#observedOffsetMs);
+  }
+}
