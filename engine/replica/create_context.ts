@@ -17,6 +17,7 @@ import { PrecheckCache } from "../mempool/precheck_cache.ts";
 import { PriorityPool } from "../mempool/priority_pool.ts";
 import type { SealedPool } from "../mempool/sealed_pool.ts";
 import { Backlog } from "./backlog.ts";
+import { recoverHeaderRequests } from "./blocks/awaited_header.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import { createBodies } from "./blocks/bodies.ts";
 import { createCatchUp } from "./blocks/catch_up_state.ts";
@@ -194,7 +195,7 @@ function createBlocks(
     finalQueue: [],
     unopened: [],
     orderedHeight: finalHead.height,
-    headerRequests: { sealedHeight: Height.ZERO, wantedHeight: Height.ZERO, toSendHeight: Height.ZERO, sentHeight: Height.ZERO },
+    headerRequests: recoverHeaderRequests(recentFinalHeaders, application),
     execution: createExecution({
       parts: {
         application,

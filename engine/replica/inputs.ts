@@ -123,7 +123,7 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   else if (timer === "header") proveForHeader(context);
   else if (timer === "opening") onDecryptionTimer(context);
   // These only trigger a step; lists are sent, work is reported and a lease is released at the end of every step.
-  else if (timer === "lists" || timer === "overdue" || timer === "relay" || timer === "lease") return;
+  else if (timer === "lists" || timer === "overdue" || timer === "relay" || timer === "lease" || timer === "quiet") return;
   else context.feed({ type: "timer", timer });
 }
 

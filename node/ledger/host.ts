@@ -1,5 +1,6 @@
 /** TH7: the ledger's half of a node. It is the same code on the main thread and on its own. */
 
+import { QUIET_MS } from "../../engine/replica/blocks/awaited_header.ts";
 import { LedgerServer } from "../../engine/replica/ledger/server.ts";
 import { assert } from "../../types/assert.ts";
 import { fees } from "../../types/fees/fees.ts";
@@ -68,9 +69,6 @@ export async function startLedgerHost(options: HostOptions, cleanups: Cleanup[])
   return new Host(options, { parts, chain, application, shardWorkers }, cleanups);
 }
 
-/** Shorter than the start of a program, and longer than most gaps between the orders of a busy chain. */
-const IDLE_HEADER_MS = 100;
-
 /** A read is answered before the header that it requests. So without this, a program that starts after another one's unproven sealed
  *  transaction would read the state before it. The replica ignores the request unless a sealed block lacks its header (CL32). */
 export function requestHeadersWhenIdle(application: NodeApplication, request: HostOptions["onHeaderWanted"], cleanups: Cleanup[]): void {
@@ -80,7 +78,7 @@ export function requestHeadersWhenIdle(application: NodeApplication, request: Ho
     onExecuted({ height }) {
       const requestIdleHeader = (): void => request(height);
       clearTimeout(timer);
-      if (!isStopped) timer = setTimeout(requestIdleHeader, IDLE_HEADER_MS);
+      if (!isStopped) timer = setTimeout(requestIdleHeader, QUIET_MS);
     },
   });
   function stop(): void {

@@ -15,7 +15,7 @@ import { createNullApplication } from "../../ledger/null_application.ts";
 import { modulesOfManifest } from "../../ledger/snapshot.ts";
 import { missingModulesOf } from "../../ledger/upgrades/known_modules.ts";
 import { GenesisPlanError } from "../../ledger/upgrades/upgrades.ts";
-import type { Application } from "../../types/application.ts";
+import type { Application, ExecutableBlock } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
@@ -177,7 +177,9 @@ function ledgerApplication(ledger: Ledger, loader: ModuleLoader): NodeApplicatio
     () => ledger.query("fastFromHeight") !== undefined,
   );
   const { gated, gate } = gateLedger(ledger, loader);
-  const watched = observed(gated);
+  const watched = observed(gated, ({ height, transactions, opened }) =>
+    certified.noteNext({ height, transactionCount: transactions.length, sealedCount: opened.length }),
+  );
   let blockTimeMs = 0;
   watched.listen({
     onExecuted({ height, timeMs }) {
@@ -216,10 +218,14 @@ async function startLedger(stateFile: string, options: LedgerOptions, loader: Mo
 }
 
 /** Wraps the ledger so that listeners see its execution. */
-function observed(ledger: Ledger): { readonly application: Application; listen(listener: ExecutionListener): void } {
+function observed(
+  ledger: Ledger,
+  beforeBlock: (block: ExecutableBlock) => void,
+): { readonly application: Application; listen(listener: ExecutionListener): void } {
   const listeners: ExecutionListener[] = [];
   const reported: Pick<Application, "execute" | "snapshot"> = {
     execute(block) {
+      beforeBlock(block);
       for (const listener of listeners) listener.beforeBlock?.(block.height);
       const result = ledger.execute(block);
       for (const listener of listeners) listener.onExecuted?.(block, result);

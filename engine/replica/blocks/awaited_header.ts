@@ -1,15 +1,31 @@
-/** Empty blocks whose headers make a state provable. A block's mark is work for all validators (MK31). A node's request is work for the
- *  leader alone, so nobody times out over it, and only while a sealed block is unnamed, so each empty block costs a fee (CL32).
+/** Empty blocks whose headers make a state provable. A block's mark is work for all validators (MK31). A node's request counts only while
+ *  a sealed block is unnamed, so each empty block costs a fee. It is work for the leader at once, and for the others once the chain is
+ *  quiet: every node has then made the request itself, so nobody times out alone (CL32).
  *
  *  A header names only a proven height (SP14), so an empty block is of use only after the commit votes were checked. A chain with other
  *  work checks nothing for it: its next blocks prove the height anyway. */
 
+import type { ApplicationView } from "../../../types/application_view.ts";
+import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Sender } from "../../../types/sender.ts";
 import { armTimer, type Context } from "../context.ts";
+import type { HeaderRequests } from "./blocks.ts";
 
 /** The sender of a request may be so many blocks ahead of us. A greater height counts as that one, so that no request lasts for ever. */
 export const REQUEST_AHEAD_MAX = 8;
+
+/** A chain is quiet this long after its last block. That is shorter than the start of a program, and longer than most gaps between the
+ *  orders of a busy chain. */
+export const QUIET_MS = 100;
+
+/** The state at a start. The chain may have been quiet since a sealed block, whose requests were lost with the process. */
+export function recoverHeaderRequests(recentFinalHeaders: readonly BlockHeader[], application: ApplicationView): HeaderRequests {
+  const sealed = recentFinalHeaders.findLast(({ sealedCount }) => sealedCount > 0);
+  const isRequestable = sealed !== undefined && application.query("changesAt", sealed.executedHeight).requestedHeaders;
+  const sealedHeight = isRequestable ? sealed.height : Height.ZERO;
+  return { sealedHeight, wantedHeight: sealedHeight, toSendHeight: Height.ZERO, sentHeight: Height.ZERO, quietAtMs: 0 };
+}
 
 export function acceptHeaderRequest({ blocks }: Context, request: { readonly from: Sender; readonly height: Height }): void {
   const { headerRequests: requests, orderedHeight } = blocks;
@@ -35,7 +51,8 @@ export function isHeaderDue(context: Context): boolean {
   const markedHeight = work.awaitedHeight;
   const awaitedHeight = markedHeight ?? requestedHeightOf(context);
   if (awaitedHeight === undefined) return false;
-  const isOurWork = markedHeight !== undefined || context.consensus.leaderOf(context.consensus.view) === context.epochContext.self;
+  const { consensus, epochContext } = context;
+  const isOurWork = markedHeight !== undefined || consensus.leaderOf(consensus.view) === epochContext.self || isQuiet(context);
   const isUnproven = awaitedHeight > execution.proven.height && awaitedHeight <= execution.final.height;
   // After wrong signatures only a further block proves the height.
   if (!isUnproven || checkedForHeader === execution.final.height) return isOurWork;
@@ -47,6 +64,13 @@ export function proveForHeader(context: Context): void {
   const { height } = context.blocks.execution.final;
   context.blocks.checkedForHeader = height;
   context.feed({ type: "prove", height });
+}
+
+/** Arms a timer for the moment at which it will be. */
+function isQuiet(context: Context): boolean {
+  const leftMs = context.blocks.headerRequests.quietAtMs - context.nowMs;
+  if (leftMs > 0) armTimer(context, "quiet", Math.ceil(leftMs));
+  return leftMs <= 0;
 }
 
 /** One header serves all requests, so it waits for the execution of all final blocks, and names the last sealed one. */

@@ -39,6 +39,8 @@ export interface HeaderRequests {
   /** The highest request that the validators must learn from us. */
   toSendHeight: Height;
   sentHeight: Height;
+  /** When the chain counts as quiet, unless another block is executed before. */
+  quietAtMs: number;
 }
 
 export interface Blocks {

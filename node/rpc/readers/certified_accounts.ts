@@ -7,7 +7,7 @@
  *  the frozen state every time. After a few misses consecutive states are frozen, and the node checks every block's certificate.
  *
  *  CL32: a read of the certified state asks for a header. Only one follows a sealed block. So consecutive states are frozen from that
- *  block on, until one of them is certified.
+ *  block on, until one of them is certified. Where that was not done, during a rest or a replay, the state is frozen before a small block.
  *
  *  FF14: with fast finality few headers have a CC, so the newest state under one is kept too. Under load those headers name multiples of
  *  16, which are frozen as they are executed. A Byzantine leader can make them name a later height, so after a miss the next few are
@@ -42,6 +42,8 @@ export interface CertifiedAccounts {
   readonly noteAwaited: () => void;
   /** CL32: `listener` gets the executed height at the first call of `encoded` after each block. */
   readonly onRead: (listener: (height: Height) => void) => void;
+  /** Call before the ledger executes a block, also in a replay. */
+  noteNext(block: Pick<BlockHeader, "height" | "transactionCount" | "sealedCount">): void;
   /** Call while the ledger stands at `height`. */
   noteExecuted(height: Height, nowMs: number): void;
   /** TH11: call before the ledger leaves a height that has a checked CC, since `noteFinal` of that height may come later. */
@@ -75,6 +77,8 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
   let run = { fromHeight: 0, toHeight: 0 };
   let finalHeight = 0;
   let sealedHeight = 0;
+  /** The last sealed block that the ledger has begun, and how many more states may be frozen for it despite a rest. */
+  let owed = { height: 0, freezes: 0 };
   let misses = 0;
   let awaitedBlocks = 0;
   /** The executed height, until a read has reported it. */
@@ -119,6 +123,14 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
       const { accounts: frozen, header, certificate } = state;
       state.encoded ??= { frozen, header: blockHeaderCodec.encode(header), certificate: certificateCodec.encode(certificate) };
       return state.encoded;
+    },
+    noteNext({ height, transactionCount, sealedCount }) {
+      const isOwed = owed.freezes > 0 && (latest?.accounts.height ?? 0) < owed.height;
+      if (isOwed && transactionCount <= SMALL_BLOCK_TRANSACTIONS_MAX && candidates.at(-1)?.height !== height - 1) {
+        candidates = [...candidates, freeze()].slice(-PROVEN_HEIGHTS_APART);
+        owed.freezes--;
+      }
+      if (sealedCount > 0) owed = { height, freezes: PROVEN_HEIGHTS_APART };
     },
     noteExecuted(height, nowMs) {
       unreportedHeight = height;

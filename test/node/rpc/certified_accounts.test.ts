@@ -13,6 +13,8 @@ interface Shape {
   readonly names?: number;
   readonly isOwn?: boolean;
   readonly sealedCount?: number;
+  readonly transactionCount?: number;
+  readonly isReplayed?: boolean;
 }
 
 /** A node that executes blocks one by one; `count` records in its table. */
@@ -26,10 +28,15 @@ function nodeOf(count = 100) {
     },
     () => false,
   );
-  const execute = (nowMs: number, { names = height, isOwn = true, sealedCount = 0 }: Shape = {}): void => {
+  const execute = (
+    nowMs: number,
+    { names = height, isOwn = true, sealedCount = 0, transactionCount = sealedCount, isReplayed }: Shape = {},
+  ): void => {
+    accounts.noteNext({ height: Height.of(height + 1), sealedCount, transactionCount });
     height++;
+    if (isReplayed) return;
     const blockHash = `block ${height}`;
-    const header = { height, executedHeight: names, sealedCount, transactionCount: sealedCount };
+    const header = { height, executedHeight: names, sealedCount, transactionCount };
     const certificate = { ballot: { kind: "commit", blockHash: isOwn ? blockHash : "a later one" } };
     accounts.noteFinal([{ blockHash, header, certificate } as unknown as FinalizedBlock], nowMs);
   };
@@ -86,17 +93,29 @@ t.test("CL32: the first header that names a sealed block's state, or the next on
   }
 });
 
-t.test("CL32: with a large table, the state of a small sealed block is kept during the rest, and that of a large one is not", async (t) => {
-  for (const [sealedCount, named] of [
-    [16, 2],
-    [17, 1],
-  ]) {
-    const { execute, latest } = nodeOf(1_000_000);
-    execute(0);
-    execute(60, { sealedCount });
-    execute(80);
-    t.equal(latest()[0], named);
-  }
+t.test(
+  "CL32: with a large table, a sealed block's state is kept during the rest, unless it and the next block are both large",
+  async (t) => {
+    for (const [sealedCount, transactionCount, named] of [
+      [16, 17, 2],
+      [17, 0, 2],
+      [5_000, 16, 2],
+      [17, 17, 1],
+    ]) {
+      const { execute, latest } = nodeOf(1_000_000);
+      execute(0);
+      execute(60, { sealedCount });
+      execute(80, { transactionCount });
+      t.equal(latest()[0], named);
+    }
+  },
+);
+
+t.test("CL32: a sealed block that was replayed at a start, is certified by the first header that names it", async (t) => {
+  const { execute, latest } = nodeOf();
+  execute(0, { sealedCount: 1, isReplayed: true });
+  execute(10);
+  t.same(latest(), [1, 2]);
 });
 
 t.test("createCertifiedAccounts: a large table is frozen less often", async (t) => {

@@ -1,7 +1,7 @@
 /** CL32 with whole replicas: the empty blocks that follow a sealed one on an idle chain. */
 
 import t from "tap";
-import { REQUEST_AHEAD_MAX } from "../../../../engine/replica/blocks/awaited_header.ts";
+import { QUIET_MS, REQUEST_AHEAD_MAX } from "../../../../engine/replica/blocks/awaited_header.ts";
 import { REVISIONS } from "../../../../types/revisions.ts";
 import { TEST_CONFIG } from "../../../support/cluster.ts";
 import { createSealedCluster } from "../../../support/sealed_cluster.ts";
@@ -33,8 +33,8 @@ t.test(
 );
 
 /** An idle chain right after a heartbeat, with an observer as node 4. */
-function startCluster() {
-  const config = { consensus: { ...TEST_CONFIG.consensus, heartbeatMs: 3_000, proofDelayMs: 150 } };
+function startCluster(heartbeatMs = 3_000) {
+  const config = { consensus: { ...TEST_CONFIG.consensus, heartbeatMs, proofDelayMs: 150 } };
   const cluster = createSealedCluster({ count: 4, observers: 1, seed: 1, delayMs: [4, 4], config });
   cluster.generateKey();
   const [{ finalized }] = cluster.nodes;
@@ -46,9 +46,9 @@ function startCluster() {
   return {
     cluster,
     /** Client 1 wants no proof. Returns the height of its block. */
-    order(): number {
+    order(forMs = 250): number {
       cluster.simulated.nodes[0].submit(cluster.seal(0), 1);
-      cluster.run({ forMs: 250 });
+      cluster.run({ forMs });
       return finalized.findLast(({ header }) => header.sealedCount > 0).header.height;
     },
     ask(node: number, height: number, from = { type: "self" }): void {
@@ -82,17 +82,46 @@ t.test("CL32: a full node's request reaches the leader through any validator", a
   t.same(namedAfter(height), [height]);
 });
 
-t.test("CL32: a leader ignores a request, so nobody times out and the heartbeat brings the header", async (t) => {
-  const { cluster, order, ask, namedAfter, requestCount, hasTimedOut } = startCluster();
+t.test(
+  "CL32: a leader lacks a request, the others wait for it only once the chain is quiet, and the next leader makes the header",
+  async (t) => {
+    const { cluster, ask, namedAfter, hasTimedOut } = startCluster();
+    const [{ replica }] = cluster.nodes;
+    const height = replica.status.executedHeight + 1;
+    cluster.simulated.nodes[0].submit(cluster.seal(0), 1);
+    cluster.run({ forMs: 250, until: () => replica.status.executedHeight === height });
+    const { leader } = replica.status;
+    const follower = (leader + 1) % 4;
+    cluster.filter = ({ to, kind }) => to !== leader || kind !== "headerRequest";
+    ask(follower, height);
+    t.equal(cluster.nodes[follower].replica.status.waitingFor, "idle");
+    cluster.run({ forMs: QUIET_MS - 40 });
+    t.equal(cluster.nodes[follower].replica.status.waitingFor, "proposal");
+    cluster.run({ forMs: 600 });
+    t.same([namedAfter(height), hasTimedOut()], [[height], true]);
+  },
+);
+
+t.test("CL32: any one validator is down, a proof does not wait for the heartbeat", async (t) => {
+  for (const down of [1, 2, 3]) {
+    const { cluster, order, ask, namedAfter } = startCluster(60_000);
+    cluster.crash(down);
+    for (let count = 0; count < 4; count++) {
+      const height = order(1_000);
+      ask(0, height);
+      cluster.run({ forMs: 1_000 });
+      t.same(namedAfter(height).at(-1), height, `validator ${down} is down`);
+    }
+  }
+});
+
+t.test("CL32: all validators restart before the header of a sealed block, they make it without a request", async (t) => {
+  const { cluster, order, namedAfter } = startCluster(60_000);
   const height = order();
-  const { leader } = cluster.nodes[0].replica.status;
-  cluster.filter = ({ to, kind }) => to !== leader || kind !== "headerRequest";
-  for (let count = 0; count < 3; count++) ask((leader + 1) % 4, height);
-  cluster.run({ forMs: 2_000 });
-  t.same([namedAfter(height), requestCount()], [[], 1]);
-  cluster.run({ forMs: 1_000 });
+  for (const node of [0, 1, 2, 3]) cluster.crash(node);
+  for (const node of [0, 1, 2, 3]) cluster.restart(node);
+  cluster.run({ forMs: 3_000 });
   t.same(namedAfter(height), [height]);
-  t.notOk(hasTimedOut());
 });
 
 t.test("CL32: a request for a height far ahead makes no block by itself, and soon ends", async (t) => {
