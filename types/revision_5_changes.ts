@@ -9,6 +9,11 @@ export const REVISION_5_CHANGES = {
   },
 
   // Validators and upgrades.
+  ownersAccept: {
+    revision: 5,
+    modules: ["members"],
+    without: "A validator and its bond are lost for good if its owner hands them to a mistyped account.",
+  },
   checkedPages: {
     revision: 5,
     modules: ["kernel"],

@@ -108,6 +108,7 @@ function memberJson(member: Member) {
   return {
     member: id,
     owner,
+    ...(member.offeredTo !== undefined && { offeredTo: member.offeredTo }),
     address,
     key: keys.ed25519PublicKey,
     store,

@@ -137,7 +137,7 @@ const RUN_NOTES = `Commands, each with its own --help:
   sealstone genesis             create a genesis
   sealstone validator handover  make the standby of a remote signer the active node
   sealstone validator status    list the validator set of a chain with members. These change it:
-                                register, approve, rotate, leave, address, owner, bond, unbond
+                                register, approve, rotate, leave, address, owner, accept, bond, unbond
 
 ${EXIT_CODES_HELP}`;
 

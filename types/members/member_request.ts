@@ -21,8 +21,8 @@ export interface KeyChange {
 }
 
 /** register: applies to become a validator, or cancels `leave`. rotate: changes keys or store. approve: an active validator's owner votes
- *  to admit an applicant, or to expel an active validator. address, owner: take effect at once. bond, unbond: move the fee asset, on
- *  chains that select validators by bond (E14). */
+ *  to admit an applicant, or to expel an active validator. address: takes effect at once. owner: names the owner, who must accept.
+ *  bond, unbond: move the fee asset, on chains that select validators by bond (E14). */
 export type MemberOperation =
   | ({ readonly type: "register"; readonly address: string } & KeyChange)
   | ({ readonly type: "rotate" } & KeyChange)

@@ -131,6 +131,8 @@ export interface Member extends Standing {
   readonly id: AccountId;
   /** The account that controls the member. */
   readonly owner: AccountId;
+  /** The account that becomes the owner with its first request (E13). `memberTableCodec` stores it, and `membersCodec` does not. */
+  readonly offeredTo?: AccountId | undefined;
   /** The requested keys. Until the next epoch the active validator may still use other keys and another store. */
   readonly keys: MemberKeys;
   readonly store: StoreId;

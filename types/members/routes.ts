@@ -17,6 +17,7 @@ const time = t.nullable(wholeMs);
 const listedMember = t.object({
   member,
   owner: t.account.describe("the account that acts for it"),
+  offeredTo: t.optional(t.account).describe("the account that becomes the owner when it accepts"),
   address: t.string,
   key,
   store,

@@ -18,7 +18,7 @@ import { isQuorum } from "../../../types/votes/validator_set.ts";
 /** What the commands read of `GET /v1/members`. */
 export const membersSchema = select(membersRoute.response, [
   { seats: ["member", "key", "store", "weight"] },
-  { members: ["member", "owner", "address", "bond", "leavingMs", "lostTurns"] },
+  { members: ["member", "owner", "offeredTo", "address", "bond", "leavingMs", "lostTurns"] },
   { own: ["key", "store"] },
 ]);
 export type Members = Infer<typeof membersSchema>;
@@ -32,13 +32,25 @@ export function whoGoes(operation: MemberOperation, own: string, { members }: Me
 
 const KEYLESS_ACCOUNTS = [FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, MEMBER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT];
 
-/** The chain does not ask the new owner to accept, so a typo would lose the member and its bond forever. `isOpen`: the new owner has an
- *  account in the fee asset. */
+/** The member for which the chain executes this account's requests: its own, or else one that is offered to it. */
+export const memberOf = (account: string, { members }: Members): Members["members"][number] | undefined =>
+  members.find(({ owner }) => owner === account) ?? members.find(({ offeredTo }) => offeredTo === account);
+
+/** Before revision 5 the new owner need not accept, so a typo would lose the member and its bond forever. Since then it pays for accepting.
+ *  `isOpen`: the new owner has an account in the fee asset. */
 export function whyNoOwner(heir: AccountId, { isOpen }: { readonly isOpen: boolean }): string | undefined {
   if (KEYLESS_ACCOUNTS.includes(heir)) return `${heir} is an account of the chain itself, and nobody has its key`;
   return isOpen
     ? undefined
     : `${heir} has no account in the fee asset; compare it digit by digit, and if it is right, open it first: ${openingOf(heir)}`;
+}
+
+export function whyNoOffer(account: AccountId, { members }: Members): string | undefined {
+  const owned = members.find(({ owner }) => owner === account);
+  if (owned !== undefined) return `account ${account} owns the member ${owned.member} already; name the new owner's seed file with --owner`;
+  return members.some(({ offeredTo }) => offeredTo === account)
+    ? undefined
+    : `no member is offered to account ${account}; its owner first runs \`sealstone validator owner ${account}\``;
 }
 
 const openingOf = (account: AccountId): string => `\`sealstone pay --open --to ${account} --amount N --seed-file FILE\``;
@@ -54,10 +66,10 @@ interface Sender {
 }
 
 /** A node treats missing funds as a temporary failure, so the command would retry until its deadline. */
-export function whyNoSender(given: Sender, { members }: Members): string | undefined {
+export function whyNoSender(given: Sender, listed: Members): string | undefined {
   const { owner, available, fee } = given;
-  if (!given.isRegistration && !members.some((each) => each.owner === owner)) {
-    const heir = members.find(({ member }) => member === owner)?.owner;
+  if (!given.isRegistration && memberOf(owner, listed) === undefined) {
+    const heir = listed.members.find(({ member }) => member === owner)?.owner;
     return heir === undefined
       ? `account ${owner} owns no member; name the owner's seed or key file with --owner, or \`register\` first`
       : `account ${owner} has given its member to ${heir}; name the seed or key file of that account with --owner`;

@@ -5,7 +5,7 @@ import { membersSchema } from "../../../node/config/genesis_file.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { encodePlanned } from "../state/member_plan.ts";
 
-const NAMES = ["status", "register", "rotate", "leave", "approve", "address", "owner", "bond", "unbond"];
+const NAMES = ["status", "register", "rotate", "leave", "approve", "address", "owner", "accept", "bond", "unbond"];
 const run: Subcommand = async (args) => (await import("./request.ts")).runMemberCommand(args);
 
 export const commands: ModuleCommands = {

@@ -1,5 +1,5 @@
-/** `sealstone validator register`, `rotate`, `leave`, `approve`, `address`, `owner`, `bond`, `unbond` and `status`, on a chain whose validator set can
- *  change (E13). The validator's configuration names its keys and its node. A request without keys needs only `--owner` and `--node`, so the owner's key
+/** `sealstone validator register`, `rotate`, `leave`, `approve`, `address`, `owner`, `accept`, `bond`, `unbond` and `status`, on a chain whose validator
+ *  set can change (E13). The validator's configuration names its keys and its node. A request without keys needs only `--owner` and `--node`, so the owner's key
  *  can stay on another machine. */
 
 import { existsSync } from "node:fs";
@@ -41,13 +41,16 @@ import {
   memberRequestSigningBytes,
   signedMemberRequestCodec,
 } from "../../../types/members/member_request.ts";
+import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import { MEMBER_CODE_DESCRIPTIONS } from "../codes.ts";
 import {
   type Members,
+  memberOf,
   membersSchema,
   whoGoes,
   whyNeeded,
   whyNoAddress,
+  whyNoOffer,
   whyNoOwner,
   whyNoSender,
   whyNoUnbond,
@@ -55,7 +58,7 @@ import {
 } from "./hints.ts";
 import { describeMembers } from "./status_text.ts";
 
-type MemberCommand = MemberOperation["type"] | "status";
+type MemberCommand = MemberOperation["type"] | "status" | "accept";
 type KeysIn = (file: string) => Promise<ValidatorKeys>;
 
 const OPTIONS = {
@@ -86,7 +89,7 @@ const OPTIONS = {
 } as const satisfies OptionTable;
 
 const HELP = helpOf(OPTIONS, {
-  usage: "sealstone validator status|register|rotate|leave|approve|address|owner|bond|unbond --config FILE [options]",
+  usage: "sealstone validator status|register|rotate|leave|approve|address|owner|accept|bond|unbond --config FILE [options]",
   about: "Show or change the validator set of a chain with members.",
   examples: [
     "sealstone validator register /ip4/10.0.0.5/tcp/4001 --config v4/config.json",
@@ -100,14 +103,16 @@ const HELP = helpOf(OPTIONS, {
   rotate              sign with this node's keys and data directory from the next epoch, for example after a lost disk
   leave               leave the validator set
   address ADDRESS     publish another address
-  owner ACCOUNT       transfer the member and its bond to another account
+  owner ACCOUNT       offer the member and its bond to another account; the present owner's account withdraws the offer
+  accept              become the owner of the member that is offered to the account of --owner
   bond AMOUNT         add to the bond, in the smallest unit of the fee asset
   unbond AMOUNT       withdraw from the bond`,
 });
 
-const WORDLESS: readonly MemberCommand[] = ["status", "rotate", "leave"];
+const WORDLESS: readonly MemberCommand[] = ["status", "rotate", "leave", "accept"];
 const NO_ADDRESS =
   "without an ADDRESS the others cannot dial this member, and it may miss its turns; give one with `sealstone validator address`";
+const NOT_ACCEPTED = "the present owner controls the member until the new one runs `sealstone validator accept --owner FILE`";
 const UNFINISHED = { not: "not done", again: "look at `validator status` before you ask again" };
 /** A node that is a few blocks behind catches up within this time. */
 const CATCH_UP_POLLING = { countMax: 20, pauseMs: 250 };
@@ -190,6 +195,9 @@ async function operationOf(command: Exclude<MemberCommand, "status">, request: R
       return { type: "address", address: addressNamed(required(word, "an ADDRESS")) };
     case "owner":
       return { type: "owner", owner: await accountNamed(required(word, "an ACCOUNT"), request.keysIn) };
+    case "accept":
+      refuseIf(whyNoOffer(request.owner.id, request.members));
+      return { type: "owner", owner: request.owner.id };
     case "bond":
     case "unbond":
       return { type: command, amount: amountNamed(required(word, "an AMOUNT")) };
@@ -266,7 +274,7 @@ async function send(
   const accountOf = async (account: AccountId) => answered(await rpc.account({ account, asset: feeAsset }), given);
   if (operation.type === "owner")
     refuseIf(whyNoOwner(operation.owner, { isOpen: (await accountOf(operation.owner)).nonces !== undefined }));
-  const { member = owner.id, bond } = members.members.find((each) => each.owner === owner.id) ?? {};
+  const { member = owner.id, bond } = memberOf(owner.id, members) ?? {};
   const bondMin = genesis.members?.bondMin;
   if (operation.type === "unbond" && bond !== undefined && bondMin !== undefined)
     refuseIf(whyNoUnbond({ amount: operation.amount, bond, bondMin }));
@@ -277,7 +285,11 @@ async function send(
   if (operation.type === "register" && operation.address === "") warn(NO_ADDRESS);
 
   const status = async () => answered(await rpc.status(), given);
-  const { finalHeight, isCatchingUp } = await poll(status, { isDone: (now) => now.isCatchingUp !== true, ...CATCH_UP_POLLING });
+  const {
+    finalHeight,
+    isCatchingUp,
+    revision = 0,
+  } = await poll(status, { isDone: (now) => now.isCatchingUp !== true, ...CATCH_UP_POLLING });
   // A node that is catching up has an outdated member list, and its height would give a request that has already expired.
   if (isCatchingUp === true)
     throw new CommandFailure("environment", `${nameOf(node)} is catching up, at height ${finalHeight}; ask again when it has caught up`);
@@ -295,5 +307,8 @@ async function send(
   }
   const { transaction, raise } = risingOffers(rpc, { request: priced, first: fee, sign });
   const report = { rpc, node, raise, words: UNFINISHED, more: { member }, codes: MEMBER_CODE_DESCRIPTIONS, json: given.json };
-  return exitCodeOfStatus(await submitAndReport(transaction, report));
+  const code = exitCodeOfStatus(await submitAndReport(transaction, report));
+  const isOffer = operation.type === "owner" && operation.owner !== owner.id && changesOf(Math.min(revision, LATEST_REVISION)).ownersAccept;
+  if (isOffer && code === EXIT_CODES.ok) warn(NOT_ACCEPTED);
+  return code;
 }

@@ -7,7 +7,7 @@ import { type Infer, select } from "../../../types/schema/index.ts";
 const statusSchema = select(membersRoute.response, [
   "epoch",
   { seats: ["member"], next: [{ seats: ["member"] }], own: ["seat", "mayStop"] },
-  { members: ["member", "address", "bond", "leavingMs", "convictedMs", "absentMs", "admitting", "expelling"] },
+  { members: ["member", "offeredTo", "address", "bond", "leavingMs", "convictedMs", "absentMs", "admitting", "expelling"] },
 ]);
 type Status = Infer<typeof statusSchema>;
 
@@ -35,10 +35,11 @@ export function describeMembers(json: unknown): string | undefined {
   return `${heading} This node is ${role}.\n\n${table}`;
 }
 
-function stateOf({ member, leavingMs, convictedMs, absentMs }: Status["members"][number], { seats, next }: Status): string {
+function stateOf({ member, offeredTo, leavingMs, convictedMs, absentMs }: Status["members"][number], { seats, next }: Status): string {
   const index = seats.findIndex((seat) => seat.member === member);
   const isNext = next?.seats.some((seat) => seat.member === member) === true;
   const role = index >= 0 ? `validator ${index}` : isNext ? "joining" : "candidate";
   const marks = Object.entries({ leaving: leavingMs, slashed: convictedMs, absent: absentMs }).filter(([, sinceMs]) => sinceMs !== null);
-  return [role, ...marks.map(([mark]) => mark)].join(", ");
+  const offer = offeredTo === undefined ? [] : [`offered to ${offeredTo.slice(0, ID_DIGITS)}`];
+  return [role, ...marks.map(([mark]) => mark), ...offer].join(", ");
 }

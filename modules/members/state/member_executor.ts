@@ -15,6 +15,8 @@ import type { MemberStore } from "./member_store.ts";
 
 type OperationOf<Type extends MemberRequest["operation"]["type"]> = Extract<MemberRequest["operation"], { readonly type: Type }>;
 
+const withoutOffer = ({ offeredTo: _, ...member }: Member): Member => member;
+
 export class MemberExecutor {
   readonly #members: MemberStore;
   readonly #rules: MemberRules;
@@ -43,7 +45,19 @@ export class MemberExecutor {
   execute({ sender, operation }: MemberRequest, timeMs: number): number {
     if (operation.type === "register") return this.#register(sender, operation, timeMs);
     const own = this.#members.ownedBy(sender);
-    if (own === undefined) return MEMBER_CODES.memberNotFound;
+    if (own !== undefined) return this.#executeFor(own, operation, timeMs);
+    // E13: a request shows that somebody has the new owner's key. One that fails accepts nothing.
+    const offered = this.#members.all.find(({ offeredTo }) => offeredTo === sender);
+    if (offered === undefined) return MEMBER_CODES.memberNotFound;
+    if (this.#isTaken(sender, offered)) return MEMBER_CODES.memberExists;
+    const accepted = { ...withoutOffer(offered), owner: sender };
+    this.#members.put(accepted);
+    const code = this.#executeFor(accepted, operation, timeMs);
+    if (code !== CODES.ok) this.#members.put(offered);
+    return code;
+  }
+
+  #executeFor(own: Member, operation: Exclude<MemberRequest["operation"], { readonly type: "register" }>, timeMs: number): number {
     switch (operation.type) {
       case "rotate":
         return this.#rotate(own, operation, timeMs);
@@ -51,10 +65,8 @@ export class MemberExecutor {
         return this.#change(own, { leavingMs: TimestampMs.of(timeMs) });
       case "address":
         return this.#change(own, { address: operation.address });
-      case "owner": {
-        const isTaken = this.#members.ownedBy(operation.owner) !== undefined || this.#members.get(operation.owner) !== undefined;
-        return isTaken && operation.owner !== own.id ? MEMBER_CODES.memberExists : this.#change(own, { owner: operation.owner });
-      }
+      case "owner":
+        return this.#nameOwner(own, operation.owner);
       case "bond":
         return this.#bonds.bond(own, operation.amount);
       case "unbond":
@@ -73,6 +85,20 @@ export class MemberExecutor {
   #change(member: Member, change: Partial<Member>): number {
     this.#members.put({ ...member, ...change });
     return CODES.ok;
+  }
+
+  /** E13: offers the member to another account, or withdraws the offer by naming the present owner. */
+  #nameOwner(own: Member, owner: AccountId): number {
+    if (!this.#rules.changes().ownersAccept) return this.#isTaken(owner, own) ? MEMBER_CODES.memberExists : this.#change(own, { owner });
+    if (owner === own.owner) return this.#change(withoutOffer(own), {});
+    // With two offers, the account's first request could accept the wrong one.
+    const hasOffer = this.#members.all.some(({ id, offeredTo }) => offeredTo === owner && id !== own.id);
+    return hasOffer || this.#isTaken(owner, own) ? MEMBER_CODES.memberExists : this.#change(own, { offeredTo: owner });
+  }
+
+  /** Whether the account owns a member or is the id of one, which keeps it from owning `member` unless it is that one's id. */
+  #isTaken(account: AccountId, member: Member): boolean {
+    return account !== member.id && (this.#members.ownedBy(account) ?? this.#members.get(account)) !== undefined;
   }
 
   #register(sender: AccountId, change: OperationOf<"register">, timeMs: number): number {

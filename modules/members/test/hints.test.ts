@@ -2,7 +2,7 @@
 
 import t from "tap";
 import type { AccountId } from "../../../types/ids.ts";
-import { whoGoes, whyNeeded, whyNoAddress, whyNoSender, whyNoUnbond, whyRotationIsVain } from "../commands/hints.ts";
+import { whoGoes, whyNeeded, whyNoAddress, whyNoOffer, whyNoSender, whyNoUnbond, whyRotationIsVain } from "../commands/hints.ts";
 
 /** One letter for each seat: up, down or leaving. The first one asks. */
 function membersOf(standings: string, store = "named"): Parameters<typeof whyNeeded>[1] {
@@ -66,6 +66,15 @@ t.test("E13: whyNoSender: an account that owns no member, or cannot pay, hears s
   t.match(why({ owner: stranger, available: undefined, isRegistration: true }), /sealstone pay --open --to x /);
   t.match(why({ owner: stranger, available: undefined }), /owns no member.*--owner/);
   t.match(why({ owner: "m1" as AccountId }), /has given its member to o1/);
+});
+
+t.test("E13: the account that a member is offered to may send requests, and only it may accept", async (t) => {
+  const listed = membersOf("uuuu");
+  listed.members[0].offeredTo = "x";
+  t.equal(whyNoSender({ owner: "x", available: 1n, fee: 1n, isIssuer: false, isRegistration: false }, listed), undefined);
+  t.equal(whyNoOffer("x", listed), undefined);
+  t.match(whyNoOffer("y", listed), /no member is offered/);
+  t.match(whyNoOffer("o0", listed), /owns the member m0 already/);
 });
 
 t.test("E13: whyNoAddress: only what others can dial, or nothing", async (t) => {

@@ -2,6 +2,8 @@
 
 import t from "tap";
 import { Height, TimestampMs } from "../../../types/ids.ts";
+import { memberTableCodec } from "../../../types/members/member_table.ts";
+import { REVISIONS } from "../../../types/revisions.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { FIGURES, FUNDS, idOf, MemberChain } from "./member_chain.ts";
 
@@ -49,6 +51,7 @@ t.test("E14: what is unbonded is paid evidenceMs after the last seat that rests 
   const chain = new MemberChain({ bondMin });
   chain.ask(1, unbond(bondMin));
   chain.ask(1, { type: "owner", owner: idOf(6) }, { afterMs: 2 * FIGURES.evidenceMs });
+  chain.ask(6, { type: "owner", owner: idOf(6) });
   chain.block([], { seated: [2, 3, 4, 5] });
   chain.block([], { afterMs: FIGURES.evidenceMs - 1 });
   t.equal(chain.ledger.query("feeBalance", idOf(6)), FUNDS);
@@ -85,10 +88,50 @@ t.test("E14: a seat in the set that waits holds the bond too; who has left gets 
 });
 
 t.test("E14: money for an owner without an account waits", async (t) => {
-  const chain = new MemberChain({ bondMin });
+  const chain = new MemberChain({ bondMin, revision: 4 });
   chain.ask(1, unbond(bondMin), { seated: [2, 3, 4, 5] });
   chain.ask(1, { type: "owner", owner: idOf(9) }, { afterMs: FIGURES.evidenceMs });
   t.equal(chain.member(1)?.unbonding, bondMin);
+});
+
+const owner = (number: number) => ({ type: "owner", owner: idOf(number) }) as const;
+const ownersOf = (chain: MemberChain) => [chain.member(1)?.owner, chain.member(1)?.offeredTo];
+
+t.test("E13: an account owns a member only when it has accepted, and before revision 5 at once", async (t) => {
+  for (const revision of REVISIONS) {
+    const chain = new MemberChain({ bondMin, revision });
+    t.equal(chain.ask(1, owner(9)), "ok");
+    t.strictSame(ownersOf(chain), revision < 5 ? [idOf(9), undefined] : [idOf(1), idOf(9)]);
+    t.equal(chain.ask(1, owner(6)), revision < 5 ? "memberNotFound" : "ok", "the owner corrects a mistyped account");
+  }
+  const chain = new MemberChain({ bondMin });
+  const steps = [
+    [6, owner(6), "memberNotFound", [1]],
+    [1, owner(6), "ok", [1, 6]],
+    [2, owner(6), "memberExists", [1, 6]],
+    [6, unbond(1n), "bondTooLow", [1, 6]],
+    [1, owner(1), "ok", [1]],
+    [6, owner(6), "memberNotFound", [1]],
+    [1, owner(6), "ok", [1, 6]],
+    [6, bond(5n), "ok", [6]],
+    [1, owner(1), "memberNotFound", [6]],
+    [6, owner(1), "ok", [6, 1]],
+    [1, owner(1), "ok", [1]],
+  ] as const;
+  for (const [sender, operation, code, [present, offered]] of steps)
+    t.strictSame([chain.ask(sender, operation), ...ownersOf(chain)], [code, idOf(present), offered && idOf(offered)]);
+  t.equal(chain.ledger.query("feeBalance", idOf(6)), FUNDS - 5n, "the new owner has paid its own bond");
+});
+
+t.test("E13: an offer is under the root and in a snapshot, and a table without one keeps its earlier encoding", async (t) => {
+  const chain = new MemberChain({ bondMin });
+  const encoded = () => memberTableCodec.encode({ members: chain.ledger.query("candidates").all, sets: [], convictions: [] });
+  const before = encoded();
+  chain.ask(1, owner(6));
+  t.strictSame([before[0], encoded()[0]], [1, 2]);
+  t.strictSame(memberTableCodec.decode(encoded()).value.members, chain.ledger.query("candidates").all);
+  chain.ask(1, owner(1));
+  t.strictSame(encoded(), before);
 });
 
 t.test("L22: a simulated request leaves the table of members as it was", async (t) => {

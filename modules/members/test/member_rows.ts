@@ -1,7 +1,7 @@
 /** How each result code of members comes about, for the test of codes and for that of members. */
 
 import { validatorSetContext } from "../../../crypto/hashes.ts";
-import { ALICE, BOB, CAROL, VALIDATOR_ACCOUNT } from "../../../test/ledger/ledger_fixture.ts";
+import { ALICE, BOB, VALIDATOR_ACCOUNT } from "../../../test/ledger/ledger_fixture.ts";
 import type { OperationCodeName } from "../../../test/support/codes.ts";
 import type { ValidatorSetUpdate } from "../../../types/application.ts";
 import type { Genesis } from "../../../types/genesis.ts";
@@ -81,7 +81,8 @@ export const MEMBER_ROWS: readonly MemberRow[] = [
     code: "memberNotFound",
     when: "the old owner speaks",
     asked: [
-      [VALIDATOR_ACCOUNT, { type: "owner", owner: CAROL }],
+      [VALIDATOR_ACCOUNT, { type: "owner", owner: BOB }],
+      [BOB, { type: "address", address: "" }],
       [VALIDATOR_ACCOUNT, { type: "leave" }],
     ],
   },
