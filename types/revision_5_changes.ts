@@ -36,6 +36,11 @@ export const REVISION_5_CHANGES = {
     modules: ["bridges"],
     without: "A pause ends after a day although claims are held, so a forged one is paid if a halt delays the thaw.",
   },
+  dividendsPerShare: {
+    revision: 5,
+    modules: ["settlement"],
+    without: "An issuer can take an announced dividend back, by issuing shares to itself before the record and burning them after it.",
+  },
   spotLimitsAtCost: {
     revision: 5,
     modules: ["guards"],

@@ -99,6 +99,7 @@ const REVISIONS_OF_VERSIONS: Readonly<Record<string, number>> = {
   "margin 4": 4,
   "guards 2": 4,
   "margin 5": 5,
+  "settlement 2": 5,
 };
 
 /** UP17: leaves out the versions of later releases, so that a chosen revision keeps its chain id, and its release can run the chain. */

@@ -4,7 +4,7 @@ import { decoded, implement, type ModuleState } from "../../../ledger/modules/in
 import { LISTED_MAX, NOTICE_SECONDS_MIN, settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS, type SettlementLimits } from "../limits.ts";
 import { type Context, type Given, totalsOf } from "./context.ts";
-import { announce, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
+import { announce, coverDividend, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
 import { fundsOf } from "./funds.ts";
 import { addToEscrow, countHolders } from "./holders.ts";
 import { accept, decline, expireOffers, firmUntilMsOf, isFirm, makeOffer, type Offer, offerOf } from "./offers.ts";
@@ -50,6 +50,7 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
           return "ok";
         }),
         dividend: decoded(context, "dividend", (input) => announce(context, input)),
+        coverDividend: decoded(context, "coverDividend", (input) => coverDividend(context, input)),
       },
       queries: {
         status: () => ({

@@ -62,3 +62,32 @@ t.test("X116: the largest offer can be declined", async (t) => {
   t.equal(chain.as("ann").decline({ offer: 1 }), "ok");
   t.same(chain.tables.escrow.get({ asset: JUNK, account: account("bob") }), { amount: 2n ** 128n - 1n });
 });
+
+/** Of a dividend of 1 USD for each of 4,000 shares. The issuer then gives Dan so many more. */
+function openDiluted(shares, options) {
+  const fixture = openFixture({ hasTwin: true, ...options });
+  fixture.announce(4_000n);
+  fixture.must("issuer", transfer({ to: fixture.account("dan"), asset: ACME, amount: shares }));
+  fixture.chain.advance(NOTICE_MS);
+  fixture.payOut();
+  return fixture;
+}
+
+t.test("X550: new shares dilute no dividend, whose record waits until they are burnt or covered", async (t) => {
+  t.same(gainsOf(openDiluted(996_000n, { revision: 4 })), [4n, 4n, 4n, 3_988n], "at revision 4 the issuer's friend takes it");
+  const burnt = openDiluted(996_000n);
+  t.same([gainsOf(burnt), burnt.chain.queries.openDividends({ from: 0 }).dividends[0].isRecorded], [[0n, 0n, 0n, 0n], false]);
+  burnt.must("dan", transfer({ to: burnt.account("issuer"), asset: ACME, amount: 996_000n }));
+  burnt.chain.advance(1);
+  burnt.payOut();
+  t.same(gainsOf(burnt), [1_000n, 1_000n, 1_000n, 1_000n]);
+
+  const covered = openDiluted(500n);
+  const cover = (amount, payAsset = USD) => covered.chain.as("issuer").coverDividend({ asset: ACME, payAsset, amount });
+  const before = covered.has("issuer", USD);
+  t.same([cover(500n, ACME), cover(499n), cover(0n), covered.events.at(-1).name], ["dividendNotFound", "ok", "ok", "dividendCovered"]);
+  t.equal(cover(301n), "ok", "one unit too few has not started the record");
+  covered.chain.advance(1);
+  covered.payOut();
+  t.same([gainsOf(covered), before - covered.has("issuer", USD), cover(1n)], [[1_000n, 1_000n, 1_000n, 1_500n], 500n, "dividendNotFound"]);
+});
