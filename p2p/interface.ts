@@ -46,6 +46,8 @@ export interface PeerInfo {
   readonly clockAheadMs: number | undefined;
   readonly queuedBytes: number;
   readonly status: PeerStatus | undefined;
+  /** The validators that it says it has links with; undefined until it has said so. */
+  readonly links?: readonly ValidatorIndex[] | undefined;
 }
 
 /** A configured validator that we have no link with. */

@@ -19,6 +19,8 @@ export interface VoteArrivals {
   noteLinkUp(link: ValidatorIndex, nowMs: number): void;
   /** By validator index. */
   statesAt(nowMs: number): readonly VotingState[];
+  /** The validators that miss too many views to carry a quorum that needs them, although they may be `voting`. */
+  intermittentAt(nowMs: number): readonly number[];
 }
 
 export interface VoteArrivalsOptions {
@@ -53,9 +55,18 @@ interface VotedView {
   readonly atMs: number;
 }
 
+/** In how many views a validator's vote came in time, and in how many it did not. */
+interface Tally {
+  voted: number;
+  missed: number;
+  /** The missed views since its link came up, and those after its last timely vote. */
+  missedOnLink: number;
+  missedLately: number;
+}
+
 export function createVoteArrivals({ heartbeatMs, currentSet, indexOfLink }: VoteArrivalsOptions): VoteArrivals {
   let known: { readonly epoch: number; readonly senders: readonly Sender[] } | undefined;
-  let cached: { readonly atMs: number; readonly states: readonly VotingState[] } | undefined;
+  let cached: { readonly atMs: number; readonly tallies: readonly Tally[] } | undefined;
 
   /** A new epoch renumbers the validators and reuses views. */
   function sendersNow(): readonly Sender[] {
@@ -76,6 +87,19 @@ export function createVoteArrivals({ heartbeatMs, currentSet, indexOfLink }: Vot
     if (sender !== undefined && epoch === known?.epoch) remember(sender.proposals, { view, atMs: nowMs });
   }
 
+  function talliesAt(nowMs: number): readonly Tally[] {
+    const senders = sendersNow();
+    if (cached !== undefined && nowMs - cached.atMs < CACHE_MS) return cached.tallies;
+    const weights = currentSet().validators.map(({ weight }) => weight);
+    const views = latestVotedViews(senders, weights);
+    const idleMs = nowMs - (views[0]?.atMs ?? nowMs);
+    const isCurrent = idleMs <= heartbeatMs + VOTING_WINDOW_MS;
+    // On an idle chain, a validator that has returned cannot make up for the views that it missed while it was away.
+    const viewsOf = ({ linkUpMs }: Sender) => (idleMs > VOTING_WINDOW_MS ? views.filter(({ atMs }) => atMs >= linkUpMs) : views);
+    cached = { atMs: nowMs, tallies: senders.map((sender) => tallyOf(sender, isCurrent ? viewsOf(sender) : [], nowMs)) };
+    return cached.tallies;
+  }
+
   return {
     noteReceived(input, nowMs) {
       if ((input.type !== "vote" && input.type !== "proposal") || input.from.type !== "validator") return;
@@ -93,18 +117,8 @@ export function createVoteArrivals({ heartbeatMs, currentSet, indexOfLink }: Vot
       if (sender !== undefined) sender.linkUpMs = nowMs;
       cached = undefined;
     },
-    statesAt(nowMs) {
-      const senders = sendersNow();
-      if (cached !== undefined && nowMs - cached.atMs < CACHE_MS) return cached.states;
-      const weights = currentSet().validators.map(({ weight }) => weight);
-      const views = latestVotedViews(senders, weights);
-      const idleMs = nowMs - (views[0]?.atMs ?? nowMs);
-      const isCurrent = idleMs <= heartbeatMs + VOTING_WINDOW_MS;
-      // On an idle chain, a validator that has returned cannot make up for the views that it missed while it was away.
-      const viewsOf = ({ linkUpMs }: Sender) => (idleMs > VOTING_WINDOW_MS ? views.filter(({ atMs }) => atMs >= linkUpMs) : views);
-      cached = { atMs: nowMs, states: senders.map((sender) => (isCurrent ? stateOf(sender, viewsOf(sender), nowMs) : "unknown")) };
-      return cached.states;
-    },
+    statesAt: (nowMs) => talliesAt(nowMs).map(stateOf),
+    intermittentAt: (nowMs) => talliesAt(nowMs).flatMap((tally, validator) => (isIntermittent(tally) ? [validator] : [])),
   };
 }
 
@@ -135,15 +149,24 @@ function latestVotedViews(senders: readonly Sender[], weights: readonly number[]
 }
 
 /** A validator's own views are left out, since it votes for its own block whatever its clock or its links are like. */
-function stateOf({ votes, proposals, linkUpMs }: Sender, views: readonly VotedView[], nowMs: number): VotingState {
-  let voted = 0;
-  let missed = 0;
+function tallyOf({ votes, proposals, linkUpMs }: Sender, views: readonly VotedView[], nowMs: number): Tally {
+  const tally = { voted: 0, missed: 0, missedOnLink: 0, missedLately: 0 };
   for (const { view, atMs } of views) {
     if (proposals.has(view)) continue;
     const votedMs = votes.get(view);
-    if ((votedMs ?? nowMs) - atMs > VOTE_LATE_MS) missed++;
-    else if (votedMs !== undefined && votedMs >= linkUpMs) voted++;
+    if ((votedMs ?? nowMs) - atMs > VOTE_LATE_MS) {
+      tally.missed++;
+      if (atMs >= linkUpMs) tally.missedOnLink++;
+      if (tally.voted === 0) tally.missedLately++;
+    } else if (votedMs !== undefined && votedMs >= linkUpMs) tally.voted++;
   }
+  return tally;
+}
+
+function stateOf({ voted, missed }: Tally): VotingState {
   if (voted > 0 && voted >= VOTED_SHARE_MIN * (voted + missed)) return "voting";
   return missed >= MISSED_VIEWS_MIN ? "silent" : "unknown";
 }
+
+/** Views from before the link do not count, so that a validator that has just been restarted does not hold up the next restart. */
+const isIntermittent = ({ voted, missedOnLink, missedLately }: Tally): boolean => missedOnLink > voted || missedLately >= MISSED_VIEWS_MIN;

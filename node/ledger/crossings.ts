@@ -143,6 +143,7 @@ export const SHARED_CORE: Crossings<SharedCore> = {
   replica: "value",
   blockTimeAheadMs: "value",
   voteArrivals: "value",
+  intermittentVoters: "value",
   epochState: "value",
   builtBlocks: "value",
   peers: "value",

@@ -25,7 +25,14 @@ export function currentValidators({ identity, epochs }: ValidatorSetSource, peer
   if (epochs === undefined) return { validators: identity.genesis.validators, self: identity.self, peers };
   const { validators } = epochs.machine.state.set;
   const self = validators.findIndex((validator) => isOwnValidator(epochs.own, validator));
-  const indexed = peers.map((peer) => ({ ...peer, validator: indexOfLink(epochs, peer.validator) }));
+  const indices = new Map(
+    peers.length === 0 ? [] : validators.map(({ ed25519PublicKey: key }, index) => [epochs.links.numberOf(key), ValidatorIndex.of(index)]),
+  );
+  const indexed = peers.map((peer) => ({
+    ...peer,
+    validator: indexOfLink(epochs, peer.validator),
+    links: peer.links?.flatMap((link) => indices.get(link) ?? []),
+  }));
   return { validators, self: self < 0 ? undefined : self, peers: indexed };
 }
 

@@ -166,6 +166,8 @@ export interface NodeCore {
   readonly blockTimeAheadMs: number;
   /** Z20: by validator, whether its prepare votes arrive here in time. `votingOf` makes the measure of it. */
   readonly voteArrivals: readonly VotingState[];
+  /** Z20: the validators whose votes are missing too often for a restart of this node to rely on them. */
+  readonly intermittentVoters: readonly number[];
   /** Undefined with local keys. */
   readonly remoteSigner?: Pick<RemoteSigner, "connection" | "hasQuorum"> | undefined;
   readonly oldestHeight: Height;

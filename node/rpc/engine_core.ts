@@ -77,7 +77,7 @@ interface NodeParts {
   readonly sealed: SealedProgress;
   readonly built: BuiltBlocks;
   readonly views: ViewLog;
-  readonly voteArrivals: Pick<VoteArrivals, "statesAt">;
+  readonly voteArrivals: Pick<VoteArrivals, "statesAt" | "intermittentAt">;
   readonly epochs: NodeEpochs | undefined;
   readonly remoteSigner: NodeCore["remoteSigner"];
   readonly summaries: RecentSummaries;
@@ -127,6 +127,9 @@ export function createEngineCore(parts: NodeParts): EngineCore {
     },
     get voteArrivals() {
       return parts.voteArrivals.statesAt(performance.now());
+    },
+    get intermittentVoters() {
+      return parts.voteArrivals.intermittentAt(performance.now());
     },
     remoteSigner: parts.remoteSigner,
     get oldestHeight() {

@@ -1,11 +1,12 @@
 /** What a node reports about a peer to its operator and its clients. */
 
+import { Signers } from "../../types/votes/validator_set.ts";
 import type { PeerInfo } from "../interface.ts";
 import { isPeerClosed } from "../transport/private_addresses.ts";
 import type { Peer } from "./peer_table.ts";
 
 export function peerInfoOf(peer: Peer, measured: Pick<PeerInfo, "score" | "clockAheadMs">): PeerInfo {
-  const { key, identity, link, connection, status } = peer;
+  const { key, identity, link, connection, status, links } = peer;
   return {
     peer: key,
     validator: identity.validator,
@@ -16,5 +17,6 @@ export function peerInfoOf(peer: Peer, measured: Pick<PeerInfo, "score" | "clock
     ...measured,
     queuedBytes: link === undefined ? 0 : link.queue.bytes + link.batches.bytes,
     status,
+    links: links && Signers.indices(links),
   };
 }

@@ -52,6 +52,9 @@ t.test("X8: validators with another switch or none, each learns what the others 
     );
   }
   await until("all links are up", () => nodes.slice(0, 3).every(({ links }) => [...links.values()].filter(Boolean).length === 2));
+  await until("Z20: each validator knows the links of the others", () =>
+    nodes[0].network.peers.every(({ validator, links }) => validator === undefined || links?.join() === `0,${3 - validator}`),
+  );
   t.same(
     nodes.flatMap(({ gone }) => gone),
     [],

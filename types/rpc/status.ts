@@ -220,7 +220,9 @@ export const restartableRoute = defineRoute({
   path: "/restartable",
   summary: "Whether the chain goes on without this node",
   response: t.object({ status: t.literal("restartable") }),
-  otherResponses: { 503: { description: "the other validators that vote are no quorum", schema: notRestartable } },
+  otherResponses: {
+    503: { description: "the other validators that vote steadily and reach each other are no quorum", schema: notRestartable },
+  },
 });
 
 export const metricsRoute = defineRoute({

@@ -14,6 +14,8 @@ import { lacksLease, signerMessage, signerStatusOf } from "./signer_message.ts";
 import { stopMessage } from "./stop_message.ts";
 import { indexIn } from "./why_not_final.ts";
 
+const GAPS_NAMED_MAX = 8;
+
 export interface VotingView extends Pick<NodeCore, "replica" | "remoteSigner" | "genesis" | "voteArrivals"> {
   /** Undefined unless this node is in the validator set, and holds the lease if there is one. */
   readonly self: number | undefined;
@@ -58,13 +60,41 @@ export function votingAt(view: VotingView): Voting | undefined {
   return { state, why: state === "voting" ? null : (why ?? whyNoVotes(state, behindMsOf(self))), validators };
 }
 
-/** Undefined if the other validators that vote form a quorum, or this node is none. */
+/** Undefined if this node is no validator, or if the others that vote steadily are a quorum and reach each other without it. */
 export function whyNeeded(core: NodeCore): string | undefined {
   const self = indexIn(core);
+  if (self === undefined) return undefined;
+  const { peers, intermittentVoters } = core;
+  const validators = validatorsOf(core);
   const states = votingOf(core)?.validators ?? [];
-  if (self === undefined || isQuorumAmong(validatorsOf(core), (each) => each !== self && states[each] === "voting")) return undefined;
-  const others = states.flatMap((state, validator) => (validator === self || state === "voting" ? [] : [`v${validator} is ${state}`]));
-  return `the other validators that vote are no quorum${others.length === 0 ? ", even if all of them do" : `: ${others.join(", ")}`}`;
+  const others = [...validators.keys()].filter((validator) => validator !== self);
+  const steady = others.filter((validator) => states[validator] === "voting" && !intermittentVoters.includes(validator));
+  if (!isQuorumAmong(validators, (validator) => steady.includes(validator))) {
+    const reasons = others
+      .filter((validator) => !steady.includes(validator))
+      .map((validator) => `v${validator} ${states[validator] === "voting" ? "misses too many views" : `is ${states[validator]}`}`);
+    return `the other validators that vote are no quorum${reasons.length === 0 ? ", even if all of them do" : `: ${reasons.join(", ")}`}`;
+  }
+  const reported = new Map<number | undefined, ReadonlySet<number>>(peers.map(({ validator, links }) => [validator, new Set(links)]));
+  const areLinked = (left: number, right: number): boolean =>
+    left === right || (reported.get(left)?.has(right) === true && reported.get(right)?.has(left) === true);
+  if (hasLinkedQuorum(validators, steady, areLinked)) return undefined;
+  const gaps = steady.flatMap((left) =>
+    steady.filter((right) => left < right && !areLinked(left, right)).map((right) => `v${left} and v${right}`),
+  );
+  return `the other validators reach no quorum without this node: no link is reported between ${gaps.slice(0, GAPS_NAMED_MAX).join(", ")}`;
+}
+
+/** True if some of `members` each have links with a quorum among themselves. A member that reaches no quorum makes no certificate and
+ *  stays behind in its view, so the others cannot count on it either. */
+function hasLinkedQuorum(
+  validators: VotingView["validators"],
+  members: readonly number[],
+  areLinked: (left: number, right: number) => boolean,
+): boolean {
+  const remaining = new Set(members);
+  const kept = members.filter((member) => isQuorumAmong(validators, (other) => remaining.has(other) && areLinked(member, other)));
+  return kept.length > 0 && (kept.length === members.length || hasLinkedQuorum(validators, kept, areLinked));
 }
 
 /** How far the validators' median clock is ahead of this node's. Undefined until another validator has reported its time. */

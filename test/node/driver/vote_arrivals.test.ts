@@ -128,3 +128,24 @@ t.test("Z20: a clock 5 s behind, or a link with a delay of a second, silent", as
   for (const fault of [{ type: "clockSkew", validator: 3, by: "-5s", at: "1ms" }, delayed("1s")])
     t.strictSame(simulate({ faults: [fault] }).states, ["voting", "voting", "voting", "silent"], fault.type);
 });
+
+t.test("Z20: a validator that misses most views or the last three, is intermittent although it is voting", async (t) => {
+  const cases = [
+    ["every view", () => true, []],
+    ["three of four", (view) => view % 4 !== 1, []],
+    ["one of five", (view) => view % 5 === 0, [3]],
+    ["all but the last three", (view) => view <= 17, [3]],
+  ];
+  for (const [name, votesIn, expected] of cases) {
+    const { arrivals, vote, stateAfter } = fixture();
+    t.equal(
+      stateAfter(20, (view) => votesIn(view) && vote(3, view)),
+      "voting",
+    );
+    t.strictSame(arrivals.intermittentAt(22_000), expected, name);
+  }
+  const { arrivals, vote, stateAfter } = fixture();
+  arrivals.noteLinkUp(ValidatorIndex.of(3), 17_500);
+  stateAfter(20, (view) => view > 17 && vote(3, view));
+  t.strictSame(arrivals.intermittentAt(22_000), [], "every view since its restart");
+});

@@ -52,6 +52,7 @@ t.test("E12: currentValidators, weightsOfLinks: a linked peer counts by its curr
   const present = currentValidators(machine, peers);
   t.same([present.self, ...present.peers.map(({ validator }) => validator)], [2, undefined, 1, 0, undefined]);
   t.equal(present.validators, set.validators);
+  t.same(currentValidators(machine, [{ validator: 1, links: [0, 2, 4] }]).peers[0].links, [2, 0], "and so do the links that it reports");
   t.same(weightsOfLinks(machine), [0, 2, 3, 4, 1]);
 });
 

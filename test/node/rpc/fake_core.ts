@@ -78,6 +78,7 @@ const UNSEEN = {
   oldestHeight: Height.of(1),
   blockTimeAheadMs: 0,
   voteArrivals: [],
+  intermittentVoters: [],
   peers: [],
   unreachable: [],
   linkedKeys: [],

@@ -11,7 +11,11 @@ const statusAt = (finalHeight: number) => ({ epoch: 0, view: 0, finalHeight, fin
 const status = statusAt(replica.executedHeight);
 const LINK = { peer: "p", isLinked: true, addresses: [], score: 0, queuedBytes: 0, roundTripMs: 300, clockAheadMs: 0, status };
 const peersWith = (change: (validator: number) => Partial<PeerInfo>) =>
-  [1, 2, 3].map((validator) => ({ ...LINK, validator, ...change(validator) }));
+  [1, 2, 3].map((validator) => ({ ...LINK, validator, links: [0, 1, 2, 3].filter((each) => each !== validator), ...change(validator) }));
+/** The peers, of which some report only these links. */
+const reporting = (links: Record<number, readonly number[] | undefined>) => ({
+  peers: peersWith((validator) => (validator in links ? { links: links[validator] } : {})),
+});
 const SIGNER = { you: "b", holder: "a", stop: undefined };
 const standby = (status: object) => ({ replica: { ...replica, lease: "none" }, remoteSigner: { connection: { type: "standby", status } } });
 
@@ -38,6 +42,12 @@ const CASES: readonly (readonly [name: string, change: object, states: string, p
   ["all vote", {}, "v:vvvv", "200 200 200"],
   ["a peer's votes are missing", { voteArrivals: ["voting", "voting", "voting", "silent"] }, "v:vvvs", "200 200 503"],
   ["a peer has no link", { peers: peersWith((validator) => ({ isLinked: validator !== 2 })) }, "v:vvsv", "200 200 503"],
+  ["a peer reaches the others only through this node", reporting({ 1: [0], 2: [0, 3], 3: [0, 2] }), "v:vvvv", "200 200 503"],
+  ["one link between the others is missing", reporting({ 1: [0, 2], 3: [0, 2] }), "v:vvvv", "200 200 503"],
+  ["only one end reports a link", reporting({ 1: [0, 2] }), "v:vvvv", "200 200 503"],
+  ["a peer has not reported its links", reporting({ 2: undefined }), "v:vvvv", "200 200 503"],
+  ["a light peer is cut off", { ...reporting({ 1: [0] }), genesis: weighing([1, 1, 3, 3]) }, "v:vvvv", "200 200 200"],
+  ["a peer misses most views", { intermittentVoters: [2] }, "v:vvvv", "200 200 503"],
   ["a peer's clock is behind", { peers: peersWith((each) => ({ clockAheadMs: each === 1 ? -2_001 : 0 })) }, "v:vsvv", "200 200 503"],
   ["a peer's clock is ahead", { peers: peersWith((each) => ({ clockAheadMs: each === 1 ? 60_000 : 0 })) }, "v:vvvv", "200 200 200"],
   ["its own votes are missing", { voteArrivals: ["silent", "voting", "voting", "voting"] }, "s:svvv", "200 503 200", /late or never/],
@@ -109,4 +119,11 @@ t.test("Z20: the offset that ClockOffset reads is from the median by weight, thi
     const metrics = await (await nodeWith(change).request("/metrics")).text();
     t.equal(/^sealstone_median_clock_offset_seconds (.*)/m.exec(metrics)?.[1], seconds, name);
   }
+});
+
+t.test("Z20: /restartable names the missing links, and a validator that misses views", async (t) => {
+  const reasonOf = async (change: object) => (await (await nodeWith(change).request("/restartable")).json()).reason;
+  t.match(await reasonOf(reporting({ 1: [0] })), /no link is reported between v1 and v2, v1 and v3$/);
+  t.match(await reasonOf({ intermittentVoters: [3] }), /no quorum: v3 misses too many views$/);
+  t.notOk("links" in (await (await nodeWith({}).request("/v1/status")).json()).peers[0]);
 });
