@@ -34,7 +34,7 @@ export function addNetwork(program: Command, ending: Ending): void {
     )
     .option(
       "--round-trip <T>",
-      "the longest round trip between two validators, such as 230ms; sets the timeouts that suit it (default: up to 25ms)",
+      "the longest round trip between two validators, such as 230ms; fixes the timeouts to suit it (default: measured)",
     )
     .option("--application <FILE>", "the code of your own application, which the chain runs from its first block")
     .addOption(new Option("--deploy <ENGINE>", "also write the files of systemd, Docker Compose or Kubernetes").choices(ENGINE_NAMES))

@@ -13,6 +13,6 @@ export function roundTripMsOf(text: string | undefined): number | undefined {
 }
 
 export function describeTiming(roundTripMs: number): string {
-  const head = `Its timeouts suit round trips of up to ${Math.max(NEAR_ROUND_TRIP_MS, roundTripMs)} ms between validators.`;
-  return `${head}\nIf they are further apart, set roundTripMs in their configurations.`;
+  if (roundTripMs === 0) return "Its timeouts follow the round trips that the validators measure.";
+  return `Its timeouts suit round trips of up to ${Math.max(NEAR_ROUND_TRIP_MS, roundTripMs)} ms between validators.`;
 }

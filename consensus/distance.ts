@@ -1,4 +1,4 @@
-/** Derives timing limits from the node's setting `roundTripMs`, the longest round trip between two validators (LT6). */
+/** Derives timing limits from `roundTripMs`, the round trip between validators that the node has measured or was given (LT6). */
 
 export interface DelayBounds {
   readonly deltaMsMin: number;

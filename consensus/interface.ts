@@ -133,7 +133,7 @@ export type ConsensusEffect =
 export interface ConsensusConfig {
   readonly deltaMsMin: number;
   readonly deltaMsMax: number;
-  /** The longest round trip between two validators, as our operator states it. Default: 0 (LT6). */
+  /** The round trip between validators that timeouts allow for. A driver may change it at any time. Default: 0 (LT6). */
   readonly roundTripMs?: number | undefined;
   readonly heartbeatMs: number;
   /** A leader waits this long after entering a view before it proposes, so that blocks fill under load; 0 proposes at once. Read when a view

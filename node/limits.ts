@@ -1,6 +1,6 @@
 /** All limits and intervals of a node. `node/DESIGN.md` says what happens when each queue is full. */
 
-import { pushedTransactionsMaxFor, resendMsFor } from "../consensus/distance.ts";
+import { type DelayBounds, pushedTransactionsMaxFor, resendMsFor } from "../consensus/distance.ts";
 import type { ReplicaConfig } from "../engine/replica/config.ts";
 import type { SealingConfig } from "../engine/replica/sealing/sealing.ts";
 import { NETWORK_LIMITS } from "../p2p/limits.ts";
@@ -13,6 +13,7 @@ import type { UnprovenBlocks } from "./driver/unproven_blocks.ts";
 import type { ViewPacing } from "./driver/view_pacing.ts";
 import type { AdmissionLimits } from "./ingress/admission_control.ts";
 import type { TransactionTrackerLimits } from "./ingress/transaction_tracker.ts";
+import type { Distance } from "./network/distance_watch.ts";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -124,12 +125,14 @@ export const HEIGHT_DISTANCES: HeightDistances = {
 /** The replica's local settings, on which nodes need not agree. Times in ms, sizes in bytes. */
 export function replicaConfig(
   parameters: ChainParameters,
-  chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint" | "signer" | "roundTripMs">,
+  chosen: Pick<NodeConfig, "bids" | "newRulesFromHeight" | "returnedLanes" | "checkpoint" | "signer">,
   {
     pacing,
     unproven,
     distances,
+    distance,
   }: {
+    readonly distance: Pick<Distance, "roundTripMs">;
     readonly pacing: Pick<ViewPacing, "delayMs">;
     readonly unproven: Pick<UnprovenBlocks, "delayMs">;
     readonly distances: HeightDistances;
@@ -138,14 +141,20 @@ export function replicaConfig(
   const { bids, returnedLanes: returned } = chosen;
   const newRulesFromHeight = chosen.newRulesFromHeight === undefined ? undefined : Height.of(chosen.newRulesFromHeight);
   const { deltaMsMin, deltaMsMax, heartbeatMs } = parameters;
-  const bounds = { deltaMsMin, deltaMsMax, roundTripMs: chosen.roundTripMs };
+  const bounds = (): DelayBounds => ({ deltaMsMin, deltaMsMax, roundTripMs: distance.roundTripMs });
   return {
     consensus: {
-      ...bounds,
+      deltaMsMin,
+      deltaMsMax,
       heartbeatMs,
       newRulesFromHeight,
       disownedView: chosen.signer?.disownedView,
-      resendMs: resendMsFor(bounds),
+      get roundTripMs() {
+        return distance.roundTripMs;
+      },
+      get resendMs() {
+        return resendMsFor(bounds());
+      },
       get proposeDelayMs() {
         return pacing.delayMs;
       },
@@ -157,7 +166,9 @@ export function replicaConfig(
     pool: { countMax: 65_536, bytesMax: 32 * MIB, senderCountMax: 4_096 },
     blockBytesMax: 4 * MIB,
     blockTransactionsMax: Math.min(8_192, BLOCK_TRANSACTIONS_MAX),
-    pushedTransactionsMax: pushedTransactionsMaxFor(bounds),
+    get pushedTransactionsMax() {
+      return pushedTransactionsMaxFor(bounds());
+    },
     snapshotBlocks: distances.snapshotBlocks,
     requestDeadlineMs: 5_000,
     syncDelayMs: 500,

@@ -37,7 +37,7 @@ export function addOperatorCommands(network: Command, ending: Ending): void {
     .requiredOption("--genesis <FILE>", "what `sealstone genesis --venue` has written")
     .addOption(new Option("--deploy <ENGINE>", "write the files of systemd, Docker Compose or Kubernetes").choices(ENGINE_NAMES))
     .option("--rpc-port <N>", `the RPC port of your node (default: ${FIRST_PORTS.rpcPort})`)
-    .option("--round-trip <T>", "the longest round trip between two validators, such as 230ms (default: up to 25ms)")
+    .option("--round-trip <T>", "the longest round trip between two validators, such as 230ms (default: measured)")
     .option("--closed <HOST:PORT,...>", "your validator admits only validators, builders and these full nodes, which it dials")
     .option("--no-metrics", "your programs open no port for metrics")
     .option("--ipv6", "containers reach the other hosts over IPv6; a validator's IPv6 address implies it")

@@ -54,7 +54,7 @@ export interface NodeConfig {
   /** The minimum time from the start of a view to our proposal, so that blocks fill under load. Undefined: derived from the measured cost
    *  of views (V1). */
   readonly proposeDelayMs: number | undefined;
-  /** LT6: the longest round trip between two validators. */
+  /** LT6: the longest round trip between two validators. Undefined: it is measured. */
   readonly roundTripMs?: number | undefined;
   /** R15: from this height on, this validator supports switching the chain to rules 2. Undefined: it does not. */
   readonly newRulesFromHeight: number | undefined;
@@ -250,7 +250,7 @@ export const configSchema = strict({
     .describe("The minimum time from the start of a view to this validator's proposal. By default it follows the measured cost of views."),
   roundTripMs: integer(0, PLANNED_ROUND_TRIP_MS_MAX)
     .optional()
-    .describe("The longest round trip between two validators, which timeouts then allow for. Above 25 ms, set it on every validator."),
+    .describe("The longest round trip between two validators, which timeouts then allow for. By default the node measures it."),
   newRulesFromHeight: integer(1, Number.MAX_SAFE_INTEGER)
     .optional()
     .describe("From this height on, this validator supports switching a chain from protocol rules 1 to rules 2."),

@@ -29,6 +29,7 @@ import type { RemoteSigner } from "../lease/interface.ts";
 import type { ChainAccess, ModuleProtocols, NodeLedger } from "../ledger/interface.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
+import { createDistance, type Distance } from "../network/distance_watch.ts";
 import type { Logger } from "../operator/logger.ts";
 import { socketBudget } from "../operator/open_files.ts";
 import { requireUnopened } from "../operator/returned_lanes.ts";
@@ -91,6 +92,7 @@ export interface Machine {
   /** The driver reports the cost of views to it, and the replica delays its proposals accordingly. */
   readonly pacing: ViewPacing;
   readonly unproven: UnprovenBlocks;
+  readonly distance: Distance;
   readonly meters: Meters;
   readonly threads: Threads;
 }
@@ -106,6 +108,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
   const epochs = createNodeEpochs(epochMachine, { identity, application, genesis: validators.set, store, remoteSigner });
   const pacing = pacingOf({ config, identity, application, sealing }, () => replica.deltaMs);
   const unproven = createUnprovenBlocks(PROOF_LIMITS, () => ledger.host.facts.wantsEachProof);
+  const distance = createDistance(config.roundTripMs, log);
   const replica: Replica = createReplica({
     domain,
     validators,
@@ -115,7 +118,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     ledger: ledger.client,
     sealing,
     epochs,
-    config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances }),
+    config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances, distance }),
     recovered,
     resumesSigning: options.resumeSigning,
     hasRemoteSigner: remoteSigner !== undefined,
@@ -137,6 +140,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     protocols,
     pacing,
     unproven,
+    distance,
     keygen,
   });
 }

@@ -123,8 +123,6 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
   const builder = self !== undefined && self >= genesis.validators.length ? epochs?.own?.ed25519PublicKey : identity.builder;
   const hasClaim = self !== undefined || builder !== undefined;
   const peers = peersOf(config, machine);
-  const { inboundSocketsMax } = socketBudget(config.listen);
-  const batchWaitMs = leastDeltaMsOf({ ...genesis.parameters, roundTripMs: config.roundTripMs }) / 2;
   try {
     const options: NetworkOptions = {
       chainId,
@@ -153,7 +151,7 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
         isBuilder: createBuilderCheck(application),
         currentStatus: () => ownStatusOf(machine),
       },
-      limits: { ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS), inboundSocketsMax, batchWaitMs },
+      limits: limitsOf(config, machine),
       lookup: lookUpName,
       keepAccepting,
       randomBytes,
@@ -176,6 +174,14 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
     );
   }
 }
+
+const limitsOf = (config: NodeConfig, { identity: { genesis }, distance }: Machine): NetworkOptions["limits"] => ({
+  ...(isLocal(config) ? crowdedLimits(genesis.validators.length) : NETWORK_LIMITS),
+  inboundSocketsMax: socketBudget(config.listen).inboundSocketsMax,
+  get batchWaitMs() {
+    return leastDeltaMsOf({ ...genesis.parameters, roundTripMs: distance.roundTripMs }) / 2;
+  },
+});
 
 /** NM7: the modules' code runs beside the ledger. */
 const protocolsOf = ({ protocols, ledger: { host } }: Machine): Pick<NetworkOptions, "inquiries" | "exchanges"> => ({

@@ -196,7 +196,7 @@ t.test("PX1: validators 0 and 2 list only validator 1, --check warns, and the ch
 
 t.test("network init: --round-trip goes into the configurations and not into genesis, and the text names it", async (t) => {
   const cases = [
-    [undefined, undefined, /up to 25 ms.*set roundTripMs/s],
+    [undefined, undefined, /round trips that the validators measure/],
     ["0.23s", 230, /up to 230 ms/],
     ["300", 300, /up to 300 ms/],
   ] as const;

@@ -19,7 +19,7 @@ const rulesOf = ({ byzantine }) => byzantine.flatMap(({ schedule = [] }) => sche
 const search = (run, seed = 1) => searchAttacks(START, { seed, run, spentShare: (runs) => runs / 400 });
 
 t.test("UA4: the chains have a node's default timeouts", async (t) => {
-  const local = { pacing: { delayMs: 0 }, unproven: { delayMs: 0 }, distances: HEIGHT_DISTANCES };
+  const local = { pacing: { delayMs: 0 }, unproven: { delayMs: 0 }, distances: HEIGHT_DISTANCES, distance: { roundTripMs: 0 } };
   t.match(replicaConfig(DEFAULT_PARAMETERS, {}, local).consensus, NODE_TIMEOUTS);
 });
 
