@@ -41,7 +41,7 @@ t.test(
   "X131, X132, X160 to X163: compareMargin: module and model are equal at the latest revision, with budgets of one account and two orders",
   async (t) => {
     const missed = new Set<string>(BRANCHES_OF_TURNS);
-    for (const seed of [12, 13, 15, 33, 72, 52, 19, 39, 16]) {
+    for (const seed of [12, 13, 15, 33, 72, 52, 19, 39, 16, 35]) {
       const { difference, reached } = compareMargin({ seed, operations: 5_000 });
       t.equal(difference, undefined, `seed ${seed}`);
       t.ok(reached.has("X45 one fund"), "accounts pass to the fund");
