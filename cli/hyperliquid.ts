@@ -44,12 +44,17 @@ export const HYPERLIQUID_COMMANDS: CommandTable = {
     run: async (input) => (await import("../integrations/hyperliquid/run.ts")).runGateway(input),
   }),
   "hyperliquid revoke": command({
-    about: "end the rights of the gateway's agents; open orders stay",
+    about: "end the rights of the gateway's agents, and delete its keys; open orders stay",
     input: { ...DATA, ...KEY },
     examples: ["hyperliquid revoke --seed-file alice.seed"],
     async run(input) {
       const { revoke } = await import("../integrations/hyperliquid/setup.ts");
-      printReceipt(await revoke(clientOf(input, await readSigner(input)), input.data), "ended the agents' rights", input, {});
+      printReceipt(
+        await revoke(clientOf(input, await readSigner(input)), input.data),
+        "ended the agents' rights and deleted the keys",
+        input,
+        {},
+      );
     },
   }),
 };

@@ -1,5 +1,5 @@
 /** The assets and markets of a chain with their symbols and decimals, and conversions between decimals and the ledger's whole numbers.
- *  A catalog is plain data and loads no codec. It is what one node reports (CL6); the tables of the module `symbols` have proofs. */
+ *  A catalog is plain data and loads no codec. It is what one node reports (CL6), unless it comes from `client.read` (CL60). */
 
 import { assetsRoute } from "../types/assets/routes.ts";
 import { trimZeros } from "../types/assets/units.ts";

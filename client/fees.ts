@@ -9,6 +9,7 @@ import { costAt, fixedPrices, type PerDimension, PRICE_MULTIPLE_MAX, perDimensio
 import type { FeeQuote } from "../types/fees/routes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import { isLongKind } from "../types/modules/long_operation.ts";
 import { OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
 
 /** An amount of the fee asset: a decimal in whole units such as "0.05", or a bigint in smallest units. */
@@ -18,7 +19,8 @@ export interface FeeOptions {
   /** "advised", the default, follows the node's advice and signs an open transaction again if prices outrun it. An amount
    *  is offered as it is. */
   readonly fee?: "advised" | (FeeAmount & {}) | undefined;
-  /** The most that one transaction may offer. Default for "advised": 1,024 times its fee at the floors of genesis. */
+  /** The most that one transaction may offer. Default for "advised": 1,024 times its fee at the floors of genesis, and for a sealed one
+   *  at most 4 times its fee at those floors or at proven prices. */
   readonly feeCap?: FeeAmount | undefined;
 }
 
@@ -41,6 +43,10 @@ export interface OfferRequest extends FeeOptions {
   readonly available?: bigint | undefined;
   /** A sealed offer is never below these (FE19). Default: those of genesis. */
   readonly floors?: PerDimension | undefined;
+  /** Those of a certified state, which raise the default cap of a sealed offer (FE16). */
+  readonly provenPrices?: PerDimension | undefined;
+  /** Of gas slots that the caller has chosen, and that joined orders need (OL16). The default cap of a sealed offer allows for it. */
+  readonly addedGas?: number | undefined;
   /** An open offer that was too low. */
   readonly refused?: bigint | undefined;
 }
@@ -49,6 +55,8 @@ export interface OfferRequest extends FeeOptions {
  *  sealed transaction is below the floors. */
 export type FeeError = "badFee" | "feeAboveCap" | "feeTooLow";
 
+/** FE16: a sealed transaction pays all that it offers, so a node's word raises that to at most this many times what is proven. */
+export const UNPROVEN_MULTIPLE_MAX = 4;
 /** The default cap allows for weights up to this much gas in each slot. A node could claim any weight. */
 const CAP_GAS_PER_SLOT = 16;
 const { place, quote: quoteKind, cancel, cancelAll } = MARKET_OPERATION_KINDS;
@@ -74,7 +82,8 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote, request));
   const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
   const capGas = Math.min(gas, Math.max(CAP_GAS_PER_SLOT * slots, kind === "sealed" ? 0 : (request.declaredGas ?? 0)));
-  const cap = ownCap ?? BigInt(PRICE_MULTIPLE_MAX) * cost(capFloorsOf(genesis), capGas);
+  const highest = BigInt(PRICE_MULTIPLE_MAX) * cost(capFloorsOf(genesis), capGas);
+  const cap = ownCap ?? (kind === "sealed" ? min(highest, sealedCapOf(request, { gas, slots })) : highest);
   const quoted = quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices;
   const needed = cost(perDimension((dimension) => Math.max(quoted[dimension], floors[dimension])));
   if (needed > cap) return "feeAboveCap";
@@ -118,8 +127,19 @@ export function genesisFloorsOf({ parameters, plan }: OfferRequest["genesis"]): 
   return planned === undefined ? fixedPrices(parameters) : perDimension((dimension) => planned[`${dimension}Floor`]);
 }
 
+/** The operations of modules differ so much in their gas that only the general cap bounds it. */
+function sealedCapOf(
+  { genesis, operations, provenPrices, addedGas = 0 }: OfferRequest,
+  { gas, slots }: Readonly<Record<"gas" | "slots", number>>,
+): bigint {
+  const floors = capFloorsOf(genesis);
+  const known = perDimension((dimension) => Math.max(floors[dimension], provenPrices?.[dimension] ?? 0));
+  const counted = operations.some(({ kind }) => isLongKind(kind)) ? gas : Math.min(gas, CAP_GAS_PER_SLOT * slots + addedGas);
+  return BigInt(UNPROVEN_MULTIPLE_MAX) * BigInt(costAt(known, counted, "sealed"));
+}
+
 /** The prices behind the default cap: the floors of genesis or the fixed fees, whichever are higher, and at least 1. */
-function capFloorsOf(genesis: OfferRequest["genesis"]): PerDimension {
+export function capFloorsOf(genesis: OfferRequest["genesis"]): PerDimension {
   const floors = genesisFloorsOf(genesis);
   return perDimension((dimension) => Math.max(1, fixedPrices(genesis.parameters)[dimension], floors[dimension]));
 }

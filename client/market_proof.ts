@@ -23,7 +23,7 @@ import {
   type SubaccountProof,
   subaccountProofCodec,
 } from "../types/markets/market_proof.ts";
-import type { OpenOrder, SubaccountId } from "../types/markets/markets.ts";
+import type { OpenOrder, OrderFlags, SubaccountId } from "../types/markets/markets.ts";
 import { HUB, SHARDS_MAX } from "../types/shards/limits.ts";
 import type { CertifiedAccount } from "./answers.ts";
 import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
@@ -163,8 +163,8 @@ export function verifyOpenOrder(
   name: SubaccountId & { readonly id: number },
   shown: CertifiedAccount | undefined,
   trust: ChainTrust,
-): ProvenMarket<OpenOrder> {
-  return verify<OrderProof, OpenOrder>(shown, { trust, codec: orderProofCodec }, (proof, root) => {
+): ProvenMarket<OpenOrder & OrderFlags> {
+  return verify<OrderProof, OpenOrder & OrderFlags>(shown, { trust, codec: orderProofCodec }, (proof, root) => {
     const { order, orderCount: count, ordersSiblings: siblings } = proof;
     if (!isInTable(order, { count, field: MARKET_FIELDS.orders, siblings, shard: shardOf(proof) }, root)) return "wrongRoot";
     const error = findSubaccountError(name, proof, root);
@@ -172,14 +172,17 @@ export function verifyOpenOrder(
     const { record } = order;
     if (uint32At(record, 0) !== proof.subaccount.slot) return "wrongSubaccount";
     if (integerAt(record, ORDER_AT.id) !== name.id || uint32At(record, AT.status) !== OPEN) return "otherEvent";
+    const flags = uint32At(record, ORDER_AT.flags);
     return {
       market: uint32At(record, ORDER_AT.market),
       id: name.id,
-      side: (uint32At(record, ORDER_AT.flags) & ORDER_OPTIONS.sell) === 0 ? "buy" : "sell",
+      side: (flags & ORDER_OPTIONS.sell) === 0 ? "buy" : "sell",
       price: uint32At(record, ORDER_AT.price),
       size: uint32At(record, ORDER_AT.size),
       tillMs: integerAt(record, ORDER_AT.tillMs),
       place: integerAt(record, ORDER_AT.place),
+      ...((flags & (ORDER_OPTIONS.postOnly | ORDER_FLAGS.quote)) === ORDER_OPTIONS.postOnly && { isPostOnly: true }),
+      ...((flags & ORDER_FLAGS.reduceOnly) !== 0 && { isReduceOnly: true }),
     };
   });
 }
@@ -228,6 +231,7 @@ function isInHistory(
 /** Byte offsets of the fields of a subaccount record, then of a holding record. */
 const AT = { number: 32, holding: 36, fromHeight: 64, shard: 116, status: 124, asset: 4, next: 8, free: 32, reserved: 40 } as const;
 const ORDER_AT = { id: 4, market: 12, flags: 32, price: 36, size: 40, tillMs: 48, place: 56 } as const;
+const ORDER_FLAGS = { reduceOnly: 16, quote: 256 } as const;
 const OPEN = 1;
 
 function verify<Proof, Value extends object>(

@@ -73,6 +73,19 @@ export interface Trader {
   ): Promise<TradeResult>;
 }
 
+/** What a node responds if it is asked for the book of a market that it does not have. */
+const NO_MARKET: Answer<never> = {
+  ok: false,
+  failure: {
+    type: "refused",
+    httpStatus: 404,
+    code: "notFound",
+    message: "there is no such market",
+    canRetry: false,
+    advice: "see /v1/markets",
+  },
+};
+
 /** Creates a low-level trader, which signs, sends and follows the market operations of one account. */
 export function createTrader(options: TraderOptions): Trader {
   const { rpc, deadlineMs = SEND_DEADLINE_MS } = options;
@@ -124,12 +137,12 @@ export function createTrader(options: TraderOptions): Trader {
     return Object.defineProperty({ ...result, status, proven: "none" }, "prove", { value: prove }) as ReportedTrade;
   }
 
-  /** CL47: only a market that does not exist is named for an encrypted order, so that the node says what is wrong. */
+  /** CL47: whatever the node says, no request names the market of an encrypted order. */
   async function bestPricesOf(market: number, { isSealed = true }: SendOptions = {}): Promise<Answer<BestPrices>> {
-    const all = isSealed ? await readPretrade(rpc, {}) : undefined;
-    if (all?.ok === false) return all;
-    const isListed = all !== undefined && market >= 1 && market <= all.value.lastMarket;
-    return isListed ? { ok: true, value: bestPricesIn(all.value, market) } : rpc.book({ market, depth: 1 });
+    if (!isSealed) return rpc.book({ market, depth: 1 });
+    const all = await readPretrade(rpc, {});
+    if (!all.ok) return all;
+    return market >= 1 && market <= all.value.lastMarket ? { ok: true, value: bestPricesIn(all.value, market) } : NO_MARKET;
   }
 
   return {

@@ -155,15 +155,40 @@ export class MarketsContext {
     const named = isOpen
       ? this.#catalog?.markets.find(({ symbol, market }) => order.market === symbol || order.market === market)
       : undefined;
-    const reading = read(named?.market);
-    const [{ markets }] = await Promise.all([this.#catalog ?? this.#renewCatalog(), Promise.allSettled([reading])]);
+    const asking = read(named?.market);
+    const [{ markets }, [reading]] = await Promise.all([this.#catalog ?? this.#renewCatalog(), Promise.allSettled([asking])]);
     // On a chain without markets, the search says more than the failed read.
-    if (markets.length === 0) await this.market(order.market);
-    const first = await reading;
+    if (markets.length === 0 && reading.status === "rejected") await this.market(order.market);
+    const first = await asking;
     // The read has checked the symbol, so this makes no request.
-    const market = await this.market(order.market);
+    const market = await (isOpen ? this.market(order.market) : this.#listedMarket(order.market));
     const state = named === undefined || named.market === market.market ? first : await read(market.market);
     return { ...state, market, book: bestPricesIn(state, market.market), owner: state.serves ?? own };
+  }
+
+  /** CL47: call it first where an encrypted order needs its market before `readForOrder`. Later searches then make no request. */
+  async prepareLookUp({
+    market,
+    sealed,
+    mode,
+  }: {
+    readonly market: MarketName;
+    readonly sealed?: boolean | undefined;
+    readonly mode?: string | undefined;
+  }) {
+    if (!(sealed ?? mode !== "postOnly")) return;
+    if (this.#catalog !== undefined) await this.#readPretrade(ANY_PRICES);
+    await this.#listedMarket(market);
+  }
+
+  /** CL47: the market of an encrypted order. If only a second read of the catalog finds it, the node has seen that the order is in a market
+   *  that it had left out. */
+  async #listedMarket(name: MarketName): Promise<MarketInfo> {
+    const { markets } = await this.lookUp((catalog) => catalog);
+    const found = await this.market(name);
+    if (markets.some(({ market, symbol }) => market === found.market && symbol === found.symbol)) return found;
+    const advice = `The node has only now listed ${found.symbol}, so it may know the market of this order. Nothing was sent. Make the call again.`;
+    throw new ClientError(advice, { type: "notSent", reason: "behind", advice });
   }
 
   /** Reads the catalog again if the chain has a new market, whichever market the caller means. */

@@ -48,6 +48,7 @@ const KEYS = ["market", "side", "size", "visible", "price", "mode", "subaccount"
 export async function* runIceberg(context: MarketsContext, request: IcebergRequest, place: Place): AsyncGenerator<IcebergProgress, void> {
   checkKeys(request, KEYS, 'iceberg({ market: "ETH/USD", side: "buy", size: "50", visible: "2", price: "99.50" })');
   const { side, visible: _, signal, ...order } = request;
+  await context.prepareLookUp(request);
   const [market, owner] = await Promise.all([context.market(request.market), context.tradedFor(request)]);
   const { lots, sliceOf } = slicesOf(market, request);
   const sums = { slices: 0, lots: 0, ticks: 0, fee: 0 };

@@ -1,5 +1,5 @@
-/** `createClient(…).use(markets)`: trading and running a venue in symbols and decimals. The methods throw ClientError. Receipts are proven;
- *  all that is read is one node's word (CL6), and so are the assets and markets that the genesis does not list (CL21). */
+/** `createClient(…).use(markets)`: trading and running a venue in symbols and decimals. The methods throw ClientError. Receipts and the
+ *  terms of assets and markets are proven (CL60). All else that is read is one node's word (CL6). */
 
 import type { MarketState, Side } from "../../types/markets/markets.ts";
 import { type AssetInfo, findMarket, findTradedAsset } from "../catalog.ts";

@@ -29,12 +29,15 @@ import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet,
 import { chainOf, createEventMethod, createQueryMethod, createRead, createTableClient, type NodeRequest, readRpc } from "./reads.ts";
 import { createTransactions, type Transactions } from "./send.ts";
 import { type ClientOptions, createSession, type Session } from "./session.ts";
+import { provesTerms } from "./terms.ts";
 import { type WatchedEvent, type WatchOptions, watch } from "./watch.ts";
 
 /** The methods throw `ClientError`. The client holds no connection or timer between calls, so it needs no closing. */
 export interface Client {
   /** The id of the signing account. */
   readonly account: AccountId | undefined;
+  /** Whether it proves the terms that it signs (CL60). False without a `chainId`, if it has only one node. */
+  readonly provesTerms: boolean;
   /** Pays, and waits until the result is proven. */
   pay(payment: Payment): Promise<Receipt>;
   /** A proven balance that includes this client's last transaction. */
@@ -60,7 +63,8 @@ export interface Client {
   readonly asset: ResolveAsset;
   /** The chain id, and the genesis that hashes to it. */
   chain(): Promise<GenesisAnswer>;
-  /** Makes any request with failover, at a node that has executed this client's last transaction. The response is that node's word. */
+  /** Makes any request with failover, at a node that has executed this client's last transaction. The response is that node's word,
+   *  except for the terms in `rpc.catalog()`, which are proven (CL60). */
   read<Value>(request: NodeRequest<Value>, options?: ReadOptions): Promise<Value>;
   /** Returns this client with one more member, which has the name of the module or extension. */
   use<A extends ModuleApi>(api: A): this & { readonly [K in A["name"]]: ModuleClient<A> };
@@ -88,6 +92,7 @@ export function createClient(options: ClientOptions = {}): Client {
   const explained = { subject: "The transaction", resume: transactions.resume };
   const methods: Omit<Client, "use"> = {
     account: session.signer?.id,
+    provesTerms: provesTerms(session),
     pay: (payment) => pay(context, payment),
     balance: (query) => balance(context, query),
     deposits: (query) => deposits(context, query),

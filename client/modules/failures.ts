@@ -7,7 +7,8 @@ import type { SendError } from "../sender.ts";
  *  signing account is not open. noSealing: the chain has no encrypted mempool. noFaucet: the address is no testnet's.
  *  moduleInactive, otherDeclaration: the chain does not run
  *  this module, or runs another declaration of it. absenceUnprovable: the node says that the key is missing, and the table is not ordered.
- *  notRevived: the signing account is in cold storage, and its revival failed. noResultProof: the chain commits to results, and the node serves no proof of one. */
+ *  notRevived: the signing account is in cold storage, and its revival failed. noResultProof: the chain commits to results, and the node serves no proof of one.
+ *  unprovenTerms: the node lists a symbol, decimals, a tick or a lot that it does not prove. */
 export type FailureReason =
   | SendError
   | "badInput"
@@ -20,7 +21,8 @@ export type FailureReason =
   | "moduleInactive"
   | "otherDeclaration"
   | "absenceUnprovable"
-  | "noResultProof";
+  | "noResultProof"
+  | "unprovenTerms";
 
 export type Failure<Reason extends string = FailureReason> =
   | { readonly ok: false; readonly reason: Reason; readonly advice: string; readonly cause?: unknown }

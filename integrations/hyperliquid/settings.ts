@@ -56,6 +56,16 @@ export function writeSecretFile(directory: string, name: string, json: object): 
   }
 }
 
+/** Throws CommandFailure "environment". */
+export function removeSecretFile(directory: string, name: string): void {
+  const path = join(directory, name);
+  try {
+    for (const each of [`${path}.new`, path]) rmSync(each, { force: true });
+  } catch (cause) {
+    throw new CommandFailure("environment", `${path} cannot be deleted: ${messageOf(cause)}`, { cause });
+  }
+}
+
 /** It signs natively, since the SDK's portable code would take longer than all else that an order needs. */
 export function agentOf({ agentSeeds }: Pick<Settings, "agentSeeds">, kind: (typeof KINDS)[number]) {
   const seed = fromHex(agentSeeds[kind]);

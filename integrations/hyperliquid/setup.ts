@@ -17,7 +17,7 @@ import { storeCheckpoint, withStoredCheckpoint } from "../../node/cli/restart.ts
 import { usageFailure } from "../../node/command/failure.ts";
 import { toHex } from "../../types/bytes.ts";
 import { configurationsOf } from "./configurations.ts";
-import { agentOf, hasSettings, KINDS, readSettings, SETTINGS_FILE, type Settings, writeSecretFile } from "./settings.ts";
+import { agentOf, hasSettings, KINDS, readSettings, removeSecretFile, SETTINGS_FILE, type Settings, writeSecretFile } from "./settings.ts";
 import { STORE_FILE } from "./store.ts";
 
 export interface SetupChoice extends TrustChoice {
@@ -66,14 +66,19 @@ export async function setUp(owner: Client, choice: SetupChoice): Promise<Setting
   return settings;
 }
 
-/** Open orders stay, and the owner can cancel them. */
+/** Ends the agents' rights, and then deletes all keys, so that the next setup makes new ones. Open orders stay, and the owner can cancel
+ *  them. */
 export async function revoke(owner: Client, directory: string) {
   const context = new MarginContext(owner);
   const settings = await readOwnSettings(context, directory);
-  return context.send(
+  const receipt = await context.send(
     KINDS.map((kind) => setAgent({ subaccount: settings.subaccounts[kind], key: agentOf(settings, kind).id, rights: "none" })),
     {},
   );
+  // The settings go last, so that the command can be repeated after a failure.
+  for (const name of [...Object.keys(configurationsOf(settings)).map((client) => `${client}.json`), SETTINGS_FILE])
+    removeSecretFile(directory, name);
+  return receipt;
 }
 
 async function settingsOf(context: MarginContext, choice: SetupChoice): Promise<Settings> {

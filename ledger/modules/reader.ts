@@ -4,6 +4,7 @@ import type { GasSchedule } from "../../types/fees/gas.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { PlanCodeName } from "../../types/modules/result_codes.ts";
+import type { WholeTable } from "../../types/modules/table_proof.ts";
 import type { PlannedModule, SignedPlan, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import type { Archive } from "../tables/archive.ts";
 import type { TableReader } from "./context.ts";
@@ -67,4 +68,7 @@ export interface FrozenModules {
   /** `proof` is for `verifyTableProof`. Returns undefined if the module or table did not exist, and if the table is not ordered and the
    *  entry is not in the slot in which it was at that height: only an ordered table proves absence. The key must pass its `check`. */
   prove(module: string, table: string, key: Values): { readonly value: Values | undefined; readonly proof: Uint8Array } | undefined;
+  /** All records of one of a module's first tables, with the path from the table's root. For a module that was not active there are no
+   *  records, and the path begins at its empty leaf. */
+  proveWhole(wanted: { readonly module: number; readonly number: number }): WholeTable;
 }

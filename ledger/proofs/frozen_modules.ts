@@ -5,7 +5,7 @@
 import { concatBytes } from "../../types/bytes.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import { compareTableKeys, ENTRY_STATUS } from "../../types/modules/table_layout.ts";
-import { tableProofCodec } from "../../types/modules/table_proof.ts";
+import { MODULE_LEAVES, MODULES_TAG, tableProofCodec } from "../../types/modules/table_proof.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { EntryStore } from "../modules/entry_store.ts";
 import { LayoutWords } from "../modules/layout_words.ts";
@@ -14,7 +14,7 @@ import { rootsOf } from "../modules/module_tree.ts";
 import type { FrozenModules } from "../modules/reader.ts";
 import { ZERO_ROOTS } from "../tables/pair_hasher.ts";
 import type { FrozenTable } from "../tables/record_table.ts";
-import { recordRoot } from "./state_root.ts";
+import { recordRoot, siblingsIn } from "./state_root.ts";
 
 /** Call right after `state.root()`. Undefined: the chain has had no plan. */
 export function freezeModules(state: LedgerState): FrozenModules | undefined {
@@ -51,8 +51,18 @@ export function freezeModules(state: LedgerState): FrozenModules | undefined {
       });
       return { value: found.value, proof };
     },
+    proveWhole({ module: id, number }) {
+      const above = [...siblingsOf(tree, id), MODULES_TAG, metaRoot, ...stateSiblings];
+      const module = modules.find(({ stored }) => stored.api.id === id);
+      if (module === undefined) return { records: new Uint8Array(0), siblings: above };
+      const inModule = siblingsIn(moduleLeavesOf(module.roots, hashPair), MODULE_LEAVES.tables + number, hashPair);
+      return { records: recordsOf(module.tables[number] as FrozenTable), siblings: [...inModule, ...above] };
+    },
   };
 }
+
+export const recordsOf = (table: FrozenTable): Uint8Array =>
+  concatBytes(Array.from({ length: table.count }, (_, slot) => new Uint8Array(table.record(slot).buffer)));
 
 /** The records that prove the key's entry, or its absence. Undefined: the table is not ordered, and has no such entry to show. */
 function findRecords(store: EntryStore, table: FrozenTable, keyValue: Values) {

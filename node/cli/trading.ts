@@ -7,6 +7,7 @@ import { ALL_MARKETS } from "../../types/markets/markets.ts";
 import { usageFailure } from "../command/failure.ts";
 import { integerOf } from "../command/options.ts";
 import { isForPeople, type JsonChoice, printResult } from "../command/result.ts";
+import { clientOf, orFail, type TrustChoice } from "./client.ts";
 import { answered, type NodeChoice, rpcOf } from "./node_option.ts";
 import { fromOption } from "./testnet_account.ts";
 
@@ -19,7 +20,11 @@ export const withSigner = (command: Command): Command =>
     .option("--seed-file <file>", "your account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
 
-export const readCatalog = async (choice: NodeChoice): Promise<Catalog> => answered(await rpcOf(choice).catalog(), choice);
+/** With `--chain`, its terms are proven (CL60). */
+export async function readCatalog(choice: TrustChoice): Promise<Catalog> {
+  if (choice.chain === undefined) return answered(await rpcOf(choice).catalog(), choice);
+  return orFail(clientOf(choice).read((rpc) => rpc.catalog()));
+}
 
 /** The catalog by which to print decimals, or undefined to print whole numbers. A pipe gets the whole numbers that scripts for release
  *  0.2.0 parse, unless `market` is a symbol, which that release did not accept. */

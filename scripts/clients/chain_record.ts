@@ -12,7 +12,7 @@ import { assert } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { decodeMarketEvents } from "../../types/markets/market_event.ts";
 import { decodeMarketOperation } from "../../types/markets/market_operation.ts";
-import { type MarketsReader, type OpenOrder, SENT_ORDER_ID_FIRST } from "../../types/markets/markets.ts";
+import { type MarketsReader, type OpenOrder, SENT_ORDER_ID_FIRST, type Side } from "../../types/markets/markets.ts";
 import { OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
 import { eventKeyOf, numberOfPrice, type Terms } from "./front_end.ts";
 
@@ -34,6 +34,8 @@ export interface OrderRecord {
 /** An order in a transaction that a block has made public, whatever its result. */
 export interface PublicOrder extends Terms {
   readonly height: number;
+  readonly market: number;
+  readonly side: Side;
   readonly isSealed: boolean;
   /** The hash and the result code of its transaction. */
   readonly transaction: string;
@@ -130,9 +132,17 @@ export class ChainRecord {
         const order = decodeMarketOperation(slots.at(at) as Operation);
         if (order?.type !== "place") continue;
         const terms = { price: order.price * tickOf(order.market), lots: order.size };
-        const { bytes, hash } = transaction;
+        const [{ market, side }, { bytes, hash }] = [order, transaction];
         const isSealed = bytes[0] !== TRANSACTION_KINDS.open;
-        account.publicOrders.push({ ...terms, height: this.height, isSealed, transaction: hash, code: receipts.at(index)?.code });
+        account.publicOrders.push({
+          ...terms,
+          market,
+          side,
+          height: this.height,
+          isSealed,
+          transaction: hash,
+          code: receipts.at(index)?.code,
+        });
         if (receipts.at(index)?.operationCodes[at] === 0) this.#notePlaced(account, order.id, { ...terms, transaction: bytes.slice() });
       }
     }

@@ -18,6 +18,7 @@ export const CHECKS = {
   signedInTime: { kind: "safety", unit: "signatures in floods" },
   staysSecret: { kind: "safety", unit: "orders of twins" },
   publicNotResent: { kind: "safety", unit: "decrypted orders" },
+  signedAsMeant: { kind: "safety", unit: "orders signed through a hostile node" },
   refusalsAvoided: { kind: "safety", unit: "orders through a hostile node" },
   exposureReported: { kind: "safety", unit: "refused envelopes" },
   callsEnd: { kind: "liveness", unit: "calls" },
@@ -73,6 +74,19 @@ export function* checkResending({ publicOrders }: AccountRecord, asked: readonly
     const isResent = others.size >= Math.max(1, asked.filter((each) => each.price === price).length);
     const error = isResent && `block ${height} decrypted ${lots} lots at ${price}, and block ${later.at(-1)?.height} had them again`;
     yield { check: "publicNotResent", price, error };
+  }
+}
+
+/** CT11: every order that was signed has the market, the side, the price and the size of a call. */
+export function* checkMeaning({ publicOrders }: AccountRecord, meant: readonly Order[]): Generator<Finding> {
+  for (const { market, side, price, lots, height } of publicOrders) {
+    const isMeant = meant.some(
+      (each) => (each.isEther ? 2 : 1) === market && each.side === side && each.price === price && each.lots === lots,
+    );
+    yield {
+      check: "signedAsMeant",
+      error: !isMeant && `block ${height} has an order to ${side} ${lots} at ${price} in market ${market}, which nobody meant`,
+    };
   }
 }
 

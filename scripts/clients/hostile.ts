@@ -12,7 +12,7 @@ import { Height } from "../../types/ids.ts";
 import { type SealedEnvelope, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { describeTold } from "./bot.ts";
-import { checkResending, type Finding } from "./checks.ts";
+import { checkMeaning, checkResending, type Finding } from "./checks.ts";
 import type { FrontEnd, Told } from "./front_end.ts";
 import type { Opener, Openers } from "./front_ends/index.ts";
 import { type Change, Liar, rewritten, rewrittenFrame } from "./lies.ts";
@@ -20,6 +20,7 @@ import { partsOf } from "./node_view.ts";
 import type { FrontEndName, Plan } from "./plan.ts";
 import { kill, newProgram, type Program, programs, sleep } from "./runtime/clock.ts";
 import { type Exchange, type Message, type Sent, urlOf } from "./runtime/wire.ts";
+import { TERM_LIES } from "./term_lies.ts";
 import { newOrder, openMarkets, openPair, PAUSE_MS, type Twin } from "./twins.ts";
 import { keysOf, type World } from "./world.ts";
 
@@ -105,7 +106,7 @@ export async function playHostile(world: World, openers: Openers) {
   for (const round of ROUNDS) findings.push(...(await playRound(stage, round)));
   const allFindings = (): readonly Finding[] => [...stage.attacks.flatMap(({ twin }) => checkDecrypted(twin)), ...findings];
   // The lies take most of the time, and a run that has failed needs none.
-  if (!allFindings().some(({ error }) => error)) await playLies(stage);
+  for (const play of [playFalseTerms, playLies]) if (!allFindings().some(({ error }) => error)) await play(stage);
   await sleep(PAUSE_MS);
   for (const { twin } of stage.attacks) kill(twin.program);
   const left = [...liar.left.keys()];
@@ -136,6 +137,27 @@ async function playRound(stage: Stage, round: Round): Promise<readonly Finding[]
   const told = await Promise.all(playing.map((attack) => inTime(place(stage, attack))));
   await orderAll(world, stage.attacks);
   return playing.flatMap(({ twin }, at) => checkOutcome(round, twin, told[at]));
+}
+
+/** CT11: the node repeats one lie to all front ends, which start anew. Then the SDK changes an order of which the node shows other terms. */
+async function playFalseTerms(stage: Stage): Promise<void> {
+  const { world } = stage;
+  for (const { title, change, isForAmending } of TERM_LIES) {
+    world.log(`fault begins: ${title}`);
+    world.respond = async (_, { url, serve }) => rewritten(url, await serve(), change);
+    for (const gateway of isForAmending ? [] : world.gateways) gateway.restart();
+    const play = (attack: Attack) => (isForAmending ? amendFirst(attack) : restart(stage, attack).then(() => place(stage, attack)));
+    await Promise.all(stage.attacks.filter(({ name }) => !isForAmending || name === "sdk").map((attack) => inTime(play(attack))));
+  }
+}
+
+function amendFirst({ twin: { program, frontEnd, orders, asked } }: Attack): Promise<Told> {
+  const [first] = orders;
+  assert(first !== undefined, "the first round has placed an order");
+  const terms = { price: first.price, lots: first.lots + 1 };
+  orders.push({ ...first, ...terms });
+  asked.push(terms);
+  return programs.run(program, () => frontEnd.amend?.(first, terms) as Promise<Told>);
 }
 
 /** Each setting has rounds until one brings no lie, although all front ends have started anew. */
@@ -221,14 +243,17 @@ function checkOutcome({ title, expected }: Round, { record }: Twin, told: Told |
   return [{ check: "exposureReported", error: !isWarned && `${said}, and not that the order may be public` }];
 }
 
-function checkDecrypted({ record, asked }: Twin): readonly Finding[] {
+function checkDecrypted({ record, asked, orders }: Twin): readonly Finding[] {
   const floors = record.publicOrders.map(({ height, code }): Finding => {
     return {
       check: "refusalsAvoided",
       error: code === TRANSACTION_CODES.feeTooLow && `block ${height} decrypted an offer below the floors`,
     };
   });
-  return [...checkResending(record, asked), ...floors].map(({ check, error }) => ({ check, error: error && `${record.name}: ${error}` }));
+  return [...checkResending(record, asked), ...checkMeaning(record, orders), ...floors].map(({ check, error }) => ({
+    check,
+    error: error && `${record.name}: ${error}`,
+  }));
 }
 
 const submit = (body: Uint8Array): Promise<Response> =>

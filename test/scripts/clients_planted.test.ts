@@ -37,6 +37,7 @@ const SEEDS: Readonly<Record<string, number>> = {
   "read-names-deposits-asset": 5,
   "stop-shows-its-entry": 10,
   "public-order-is-resent": 5,
+  "node-supplies-terms": 10,
   "gateway-refuses-what-it-passed-on": 19,
   "reversal-loses-stop": 39,
   "failed-list-counts-as-empty": 59,
@@ -70,7 +71,7 @@ t.test("each bug that names this file has a seed", async (t) => {
 });
 
 if (OWN_RUNTIME === "node" && planted in SEEDS)
-  t.test("CT3, CT4, CT5, CT6, CT7, CT8, CT9, CT10: no seed fails with the bug and holds without it", async (t) => {
+  t.test("CT3, CT4, CT5, CT6, CT7, CT8, CT9, CT10, CT11: no seed fails with the bug and holds without it", async (t) => {
     const first = SEEDS[planted];
     const later = Array.from({ length: 4 * TRIES }, (_, turn) => first + turn * periodOf(first));
     const seeds = later.filter((seed) => planOf(seed).marginVersion === planOf(first).marginVersion).slice(0, TRIES);

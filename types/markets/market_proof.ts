@@ -18,8 +18,8 @@ export const SUBACCOUNTS_DEPTH = 26;
 export const HOLDINGS_DEPTH = 28;
 export const ORDERS_DEPTH = 22;
 /** Field positions in the two containers. */
-export const STATE_FIELDS = { markets: 6, history: 7 } as const;
-export const MARKET_FIELDS = { subaccounts: 2, holdings: 3, orders: 4, shards: 7 } as const;
+export const STATE_FIELDS = { assets: 3, markets: 6, history: 7 } as const;
+export const MARKET_FIELDS = { assets: 0, markets: 1, subaccounts: 2, holdings: 3, orders: 4, shards: 7 } as const;
 export const CONTAINER_DEPTH = 3;
 /** The siblings from a table of the hub to the state root, and from one of another shard (SH12). */
 export const HUB_PATH = 2 * CONTAINER_DEPTH;

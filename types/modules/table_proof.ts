@@ -23,6 +23,12 @@ export interface TableRecord {
   readonly siblings: readonly Uint8Array[];
 }
 
+/** Every record of a table, 128 bytes each, and the siblings from the table's root up to the state root. */
+export interface WholeTable {
+  readonly records: Uint8Array;
+  readonly siblings: readonly Uint8Array[];
+}
+
 export interface TableProof {
   /** Presence: all records of the entry. Absence: the first record of the entry before the key, or the header, and then the first record
    *  of the entry after the key, if there is one. */

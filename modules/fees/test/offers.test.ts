@@ -29,6 +29,13 @@ t.test("FE16: the offer follows the advice, and never passes the cap", async (t)
   const rows = [
     ["advised", offer({}), 83n],
     ["sealed, while prices rise", offer({ kind: "sealed", slots: 3 }), 69n],
+    ["sealed, at high prices without a proof", offer({ kind: "sealed", slots: 3 }, { prices: pricesOf(100) }), "feeAboveCap"],
+    ["sealed, with a proof", offer({ kind: "sealed", slots: 3, provenPrices: pricesOf(90) }, { prices: pricesOf(100) }), 109n],
+    [
+      "sealed, far above the proof",
+      offer({ kind: "sealed", slots: 3, provenPrices: pricesOf(90) }, { advised: pricesOf(9_999) }),
+      4n * 100n,
+    ],
     ["sealed, at steady prices", offer({ kind: "sealed", slots: 3 }, { advised: pricesOf(50) }), 59n],
     ["urgent", offer({ kind: "urgent" }), 13n],
     ["fixed fees", offer({ quote: undefined }), 13n],
@@ -40,11 +47,9 @@ t.test("FE16: the offer follows the advice, and never passes the cap", async (t)
     ["a node that claims high prices", offer({}, { prices: pricesOf(2 ** 50) }), "feeAboveCap"],
     ["more gas than the cap allows for", offer({}, heavy), "feeAboveCap"],
     ["the same, declared for an urgent call", offer({ declaredGas: 20_000 }, heavy), 60_080n],
-    [
-      "sealed, with false advice",
-      offer({ declaredGas: 20_000, kind: "sealed" }, { ...heavy, advisedSealed: pricesOf(2 ** 50) }),
-      1_024n * 59n,
-    ],
+    ["sealed, with false advice", offer({ kind: "sealed" }, { advisedSealed: pricesOf(2 ** 50) }), 4n * 14n],
+    ["sealed, with a false weight", offer({ declaredGas: 20_000, kind: "sealed" }, heavy), "feeAboveCap"],
+    ["sealed, with gas of the caller's", offer({ addedGas: 20_000, kind: "sealed" }, heavy), 60_060n],
     ["a poor sender", offer({ available: 200n }), 50n],
     ...["", "-1", "0.001", "ten", 5].map((feeCap) => [`the cap ${JSON.stringify(feeCap)}`, offer({ feeCap }), "badFee"]),
   ];

@@ -52,6 +52,18 @@ t.test("FE19: a node that quotes prices of 0 gets one envelope, which covers the
   t.same(sent("fee"), [21]);
 });
 
+t.test("FE16: a node that advises or quotes far more than it can prove gets a few times the floors, or nothing", async (t) => {
+  const high = { transaction: 5_000, gas: 1_500, sealed: 1_000, blob: 0 };
+  const quoting = (lie) =>
+    behind(async (url, init) =>
+      url.includes("/v1/fees") ? Response.json({ ...(await (await fetch(url, init)).json()), ...lie }) : undefined,
+    );
+  const advising = quoting({ advised: high, advisedSealed: high });
+  t.match(await advising.client.pay(PAYMENT), { ok: true });
+  t.same(advising.sent("fee"), [4 * 21]);
+  await t.rejects(quoting({ prices: high }).client.pay(PAYMENT), { type: "notSent", reason: "feeAboveCap" });
+});
+
 t.test("FE19: floors below those of genesis count only with a proof, and others cause no request", async (t) => {
   const { genesis } = (await rpc.genesis()).value;
   const quote = (await rpc.fees()).value;

@@ -17,6 +17,7 @@ import { type Entry, placedOfOrder, placedOfTrigger, type StoredTrigger, storedT
 import { type MarginOrder, type MarginOrderResult, ORDER_KEYS, place } from "./orders.ts";
 import { cancelTriggerOf, EMPTY_ACCOUNT, type Operations, planChange, planPlacement } from "./planner.ts";
 import { type MarginState, type PositionPreview, type PositionTerms, previewPosition, type Sizing } from "./preview.ts";
+import { provenTrigger } from "./proven_terms.ts";
 import { type BracketTerms, bracketOf, checkStopLoss, MARGIN_SUBACCOUNT } from "./terms.ts";
 import { type MarginAccountId, type TriggerView, triggerViewOf } from "./views.ts";
 
@@ -50,6 +51,7 @@ export async function placePerpetual(context: MarginContext, side: Side, request
   const hasBracket = takeProfit !== undefined || stopLoss !== undefined;
   const isSized = value !== undefined || leverage !== undefined || String(order.size).includes("%");
   if (!hasBracket && !isSized) return place(context, side, { ...order, size: order.size as string });
+  await context.prepareLookUp(request);
   const account = await context.accountOf(request);
   // It says what to do if the subaccount holds no margin.
   const [state] = await Promise.all([
@@ -106,7 +108,9 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
   const { market, owner, old: resting, order, keptSize, how } = await amendedOf(context, request);
   const account = { owner: owner.owner, subaccount: owner.number };
   const old = placedOfOrder(resting, owner.number);
-  const bracket = exitsOf(old, (await context.funded(account)).triggers);
+  const exits = exitsOf(old, (await context.funded(account)).triggers);
+  // An exit that is resized is signed with all its terms.
+  const bracket = request.size === undefined ? exits : await Promise.all(exits.map((each) => provenTrigger(context, account, each)));
   // Neither rule is read unless it matters.
   const purpose = request.size === undefined ? FOR_PLACING : FOR_AMENDING;
   const rules = { shrinking: keptSize !== undefined, marginVersion: bracket.length > 0 ? await context.version(purpose) : 1 };

@@ -20,6 +20,7 @@ import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "
 import { FOR_AMENDING, hasTriggerOptions } from "./earlier_chains.ts";
 import { placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_terms.ts";
 import { cancelTriggerOf, planChange, planPlacement } from "./planner.ts";
+import { noTriggerMessage, provenLots, provenTrigger } from "./proven_terms.ts";
 import { isolatedIn } from "./subaccounts.ts";
 import { amendedTriggerOf, BRACKET_ID_FIRST, type TriggerAmendment, type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
 import { type MarginAccountId, type TriggerView, triggerViewOf } from "./views.ts";
@@ -100,6 +101,7 @@ export async function place(
 
 export async function close(context: MarginContext, request: Closing): Promise<MarginOrderResult> {
   checkKeys(request, ORDER_KEYS, 'close({ market: "BTC-PERP" })');
+  await context.prepareLookUp(request);
   const [market, account] = await Promise.all([context.market(request.market), context.accountOf(request)]);
   const { lots } = await context.position(account, market.market);
   if (lots === 0) throw inputError(`Subaccount ${account.subaccount} has no position in ${market.symbol}.`);
@@ -156,15 +158,19 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   if (followsPosition === true && size !== undefined && position !== 0)
     throw inputError("A trigger that follows its position takes no size.");
-  const asked = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
-  checkTrigger(asked, position);
+  const askedWith = (lots: number) => asInput(() => triggerOf(market, terms, { position: lots, mark: stored.mark }));
+  checkTrigger(askedWith(position), position);
   if (chosen === undefined)
     lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id).filter((id) => id < BRACKET_ID_FIRST)) + 1;
   const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
-  const placed = { ...placedOfTrigger({ ...asked, id }, account.subaccount), persists };
-  const { operations, after } = planPlacement(placed, { marginVersion: version });
   // OM16: it would give away an encrypted order that is on its way.
   await awaitEntries(context, { subaccount: account.subaccount, id }, how.signal);
+  const isProven = context.client.provesTerms && (side === undefined || size === undefined);
+  const asked = askedWith(isProven ? await provenLots(context, account, market.market) : position);
+  const { operations, after } = planPlacement(
+    { ...placedOfTrigger({ ...asked, id }, account.subaccount), persists },
+    { marginVersion: version },
+  );
   return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
 }
 
@@ -178,8 +184,9 @@ export async function amendTrigger(context: MarginContext, request: TriggerChang
   // The orders are read first, so that a fill in between counts as cover.
   const { orders = [] } = (await context.subaccount({ owner, number: subaccount })) ?? {};
   const health = await context.funded({ owner, subaccount });
-  const old = health.triggers.find((each) => each.id === id);
-  if (old === undefined) throw notSent("orderNotFound", noTriggerMessage(id));
+  const listed = health.triggers.find((each) => each.id === id);
+  if (listed === undefined) throw notSent("orderNotFound", noTriggerMessage(id));
+  const old = await provenTrigger(context, { owner, subaccount }, listed);
   const [{ market, stored }, marginVersion] = await Promise.all([context.contract(old.market), context.version(FOR_AMENDING)]);
   const next = asInput(() => amendedTriggerOf(market, old, request, stored.mark));
   checkTrigger(next, 0);
@@ -188,8 +195,6 @@ export async function amendTrigger(context: MarginContext, request: TriggerChang
   if (next.size > old.size) await awaitEntries(context, { subaccount, id }, how.signal);
   return { ...triggerViewOf(market, storedTriggerOf(after)), receipt: await context.send(operations, how) };
 }
-
-const noTriggerMessage = (id: number): string => `The subaccount has no trigger ${id}. It may have fired or ended.`;
 
 function checkOptions({ reduceOnly, rests, persists, followsPosition }: TriggerTerms, version: number): void {
   if (persists !== true && followsPosition !== true) return;

@@ -90,6 +90,13 @@ async function compareRuns(t, venue): Promise<void> {
       t.strictSame(await shownBy(second, { isEarlier }), shown, `${name}${isEarlier ? ", at an earlier node" : ""}`);
       t.ok(shown.envelope !== undefined && !shown.requests.some((path) => /\/markets\/\d|market=/.test(path)), "and name no market");
     }
+  const asked = [];
+  async function withoutMarkets(url, init) {
+    asked.push(new URL(url).pathname);
+    return Response.json({ ...(await (await fetch(url, init)).json()), lastMarket: 0 });
+  }
+  t.match(await traderOf(withoutMarkets).take({ market: acme, side: "buy", size: 20, id: 1 }), { failure: { code: "notFound" } });
+  t.strictSame(asked, ["/v1/pretrade"], "a node that denies the market is not asked for its book");
 }
 
 async function race(t, venue): Promise<void> {

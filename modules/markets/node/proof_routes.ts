@@ -1,4 +1,4 @@
-/** X60: serves an event, a receipt or an open order with its Merkle path to a state root that the validators certified. */
+/** X60: serves an event, a receipt, an open order or the terms with its Merkle path to a state root that the validators certified. */
 
 import type { CertifiedState } from "../../../node/modules/service.ts";
 import { busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
@@ -10,6 +10,7 @@ import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { Height } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { marketEventRoute, orderProofRoute, receiptProofRoute } from "../../../types/markets/routes.ts";
+import { TERMS_TABLES, termsProofRoute } from "../../../types/markets/terms_proof.ts";
 import { NOT_FINAL_MESSAGE } from "../../../types/rpc/transactions.ts";
 import { type EventPosition, type FastChoice, parseEventPosition } from "../../../types/rpc/values.ts";
 import { typedEventJson } from "./event_json.ts";
@@ -25,6 +26,7 @@ export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   const receiptsAt = createBlockReceipts(view);
   return [
+    serveMarkets(termsProofRoute, (choice, markets) => proveTerms(markets.certified(choice))),
     serveMarkets(marketEventRoute, ({ place, fast }, markets) => proveEvent(parseEventPosition(place), markets, { fast })),
     serveStored(view.core, receiptProofRoute, async ({ hash, waitMs = 0, account, subaccount, order: id, fast }, { req }) => {
       const { core, service } = view;
@@ -54,6 +56,19 @@ const withHeader = (proof: Uint8Array, { header, certificate }: CertifiedState) 
   header,
   certificate,
 });
+
+/** CL60: whole tables, so that the request names no market. */
+function proveTerms(certified: ReturnType<CurrentMarkets["certified"]>) {
+  if (certified === undefined) return failureResponse({ ...NOT_YET, code: "notCertified" });
+  const { header, certificate, frozen, markets } = certified;
+  const declared = frozen.modules && {
+    symbols: frozen.modules.proveWhole(TERMS_TABLES.symbols),
+    feeds: frozen.modules.proveWhole(TERMS_TABLES.feeds),
+    contracts: frozen.modules.proveWhole(TERMS_TABLES.contracts),
+    series: frozen.modules.proveWhole(TERMS_TABLES.series),
+  };
+  return { header, certificate, ...markets.proveTerms(), declared };
+}
 
 async function proveEvent(place: EventPosition, markets: CurrentMarkets, choice: FastChoice) {
   const { history } = markets;

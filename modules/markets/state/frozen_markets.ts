@@ -3,6 +3,7 @@
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
+import { recordsOf } from "../../../ledger/proofs/frozen_modules.ts";
 import { type HashPair, recordRoot, rootOfPartitions, siblingsIn } from "../../../ledger/proofs/state_root.ts";
 import { ZERO_ROOTS } from "../../../ledger/tables/pair_hasher.ts";
 import { idWords } from "../../../ledger/tables/record_layout.ts";
@@ -19,6 +20,7 @@ import {
   type SubaccountProof,
 } from "../../../types/markets/market_proof.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { WholeTable } from "../../../types/modules/table_proof.ts";
 import { HOLDING, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 
@@ -26,6 +28,8 @@ export interface FrozenMarkets extends FrozenRecords {
   readonly height: Height;
   /** SH12: `shard` is the hub when left out. */
   proveSubaccount(id: SubaccountId, shard?: number): SubaccountProof | undefined;
+  /** CL60: the ledger's assets, those that are admitted, and the markets. */
+  proveTerms(): Readonly<Record<"assets" | "traded" | "markets", WholeTable>>;
 }
 
 /** The tables of one shard. */
@@ -41,7 +45,7 @@ export interface FrozenRecords {
 /** The hub's tables. Call between blocks, when the state's tree is up to date. `aboveShards` leads from the root over `shardRoots` to the
  *  state root. */
 export function freezeMarkets(
-  { fields, meta, hashPair }: KernelState,
+  { fields, meta, hashPair, assets: registered }: KernelState,
   markets: MarketsState,
   shardRoots: readonly Uint8Array[],
 ): FrozenMarkets & { readonly aboveShards: readonly Uint8Array[] } {
@@ -49,7 +53,13 @@ export function freezeMarkets(
   const inState = [accounts, senders, pendings, assets, fields.meta, builders, fields.markets, fields.history];
   const above = siblingsIn(inState, STATE_FIELDS.markets, hashPair);
   const { ledUpFrom, ...records } = freezeRecords(markets, { above, shardsRoot: rootOfPartitions(shardRoots, hashPair), hashPair });
-  return { ...records, height: Height.of(meta.height), aboveShards: ledUpFrom(MARKET_FIELDS.shards) };
+  const terms = { assets: registered.table.freeze(), traded: markets.assets.table.freeze(), markets: markets.markets.table.freeze() };
+  const proveTerms: FrozenMarkets["proveTerms"] = () => ({
+    assets: { records: recordsOf(terms.assets), siblings: siblingsIn(inState, STATE_FIELDS.assets, hashPair) },
+    traded: { records: recordsOf(terms.traded), siblings: ledUpFrom(MARKET_FIELDS.assets) },
+    markets: { records: recordsOf(terms.markets), siblings: ledUpFrom(MARKET_FIELDS.markets) },
+  });
+  return { ...records, proveTerms, height: Height.of(meta.height), aboveShards: ledUpFrom(MARKET_FIELDS.shards) };
 }
 
 /** `above` leads from the root of these markets to the state root. */

@@ -58,6 +58,7 @@ export async function preview(context: OptionsContext, request: CoverRequest): P
 /** X442: the chain accepts every order that closes a position, and would cancel it only at its fill. */
 export async function close(context: OptionsContext, request: orders.Closing): Promise<orders.MarginOrderResult> {
   checkKeys(request, orders.ORDER_KEYS, 'close({ market: "BTC-25DEC26-60000-C" })');
+  await context.prepareLookUp(request);
   const market = await context.market(request.market);
   const portfolio = market.series?.ceiling === undefined ? undefined : await context.portfolio(await context.accountOf(request));
   const position = portfolio?.positions.find((each) => each.market === market.market && each.size !== 0);

@@ -19,8 +19,10 @@ import { symbols } from "../../../modules/symbols/api.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { kernelNode } from "../../../node/rpc/modules/index.ts";
 import { accountResponseOf } from "../../../node/rpc/readers/account_response.ts";
+import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { genesisWith } from "../../client/fake_node.ts";
+import { certificateCodec } from "../../../types/votes/vote.ts";
+import { certify, genesisWith, header } from "../../client/fake_node.ts";
 import { BLOCK_HASH, EXPIRED, fakeCore } from "../../node/rpc/fake_core.ts";
 import { hostedWith, STATES } from "../../support/modules.ts";
 import { createNativeClient } from "../../support/native_client.ts";
@@ -48,8 +50,22 @@ class NamedFixture extends MarginFixture {
   }
 }
 
-/** `version` is that of margin. `later` and `more` are further options of the fixture. */
-export function openVenue(t: Test, { revision = 0, version = 1, limits = {}, later = [], ...more } = {}) {
+/** Gives the newest state with a certificate of now. */
+function certifierOf({ ledger, genesis }: NamedFixture) {
+  const states = new Map();
+  return () => {
+    const { height, root } = ledger;
+    if (!states.has(height)) {
+      const named = header({ executedHeight: height, height: height + 1, executedRoot: root, timeMs: Date.now() });
+      const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
+      states.set(height, { frozen: ledger.query("frozenState"), header: blockHeaderCodec.encode(named), certificate });
+    }
+    return states.get(height);
+  };
+}
+
+/** With `certifies` it has proofs of its state. `version` is that of margin. `later` and `more` are further options of the fixture. */
+export function openVenue(t: Test, { revision = 0, version = 1, limits = {}, later = [], certifies = false, ...more } = {}) {
   const fixture = new NamedFixture({
     ...more,
     revision,
@@ -64,7 +80,8 @@ export function openVenue(t: Test, { revision = 0, version = 1, limits = {}, lat
   const store = { oldestHeight: 1, finality: (height) => ({ blockHash: height.toString(16).padStart(64, "0") }) };
   // The fixture has executed its first blocks before the histories begin, which they rightly name as a gap.
   const log = { info() {}, warn: (...reported) => reported[0]?.fromHeight === 1 || t.fail(JSON.stringify(reported)) };
-  const context = { chainId, ledger, genesis, certified: () => undefined, dataDirectory: folder, keepsHistory: true, store, log };
+  const certified = certifies ? certifierOf(fixture) : () => undefined;
+  const context = { chainId, ledger, genesis, certified, dataDirectory: folder, keepsHistory: true, store, log };
   const services = { kernel: kernelNode.start(context), markets: startMarkets(context), margin: startMargin(context) };
   t.teardown(() => [...Object.values(services).map((service) => service.stop()), rmSync(folder, { recursive: true })]);
 
@@ -114,6 +131,7 @@ export function openVenue(t: Test, { revision = 0, version = 1, limits = {}, lat
     submit: async (transactions) => transactions.map(submit),
     transaction: (hash) => statuses.get(hash) ?? plain.transaction(hash),
     blockAt: () => undefined,
+    certified,
     account: (query) => accountResponseOf(query, { ledger, certified: undefined, waitingNonces: [] }),
     assets: (page) => ledger.query("assets", page),
     describeCode: (code) => ledger.describeCode(code),
@@ -131,6 +149,7 @@ export function openVenue(t: Test, { revision = 0, version = 1, limits = {}, lat
   return {
     fixture,
     faults,
+    fetch,
     /** For the exchange class. Nothing is certified here, so nothing can be proven. */
     configOf: (index: number | undefined, more = {}) => ({
       secret: index === undefined ? undefined : seedOf(index),
@@ -139,8 +158,8 @@ export function openVenue(t: Test, { revision = 0, version = 1, limits = {}, lat
       options: { ...FAST, client: { fetch } },
       ...more,
     }),
-    clientOf: (index: number) =>
-      createNativeClient({ url: NODE_URL, account: testnetAccount(index), fetch })
+    clientOf: (index: number, more = {}) =>
+      createNativeClient({ url: NODE_URL, account: testnetAccount(index), fetch, ...more })
         .use(markets)
         .use(margin),
     /** As after a state sync, the node knows none of the transactions so far. */

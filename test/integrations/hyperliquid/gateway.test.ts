@@ -1,7 +1,7 @@
 /** `sealstone hyperliquid` as a process beside a real validator. */
 
 import { once } from "node:events";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { testnetSeed } from "../../../client/testnet.ts";
@@ -57,7 +57,13 @@ t.test("the gateway on a real chain", { timeout: 400_000 }, async (t) => {
       t.match(await bot.act({ type: "scheduleCancel", time: Date.now() + 1_000 }), { response: /too early/ });
       t.match(await bot.act({ type: "scheduleCancel", time: Date.now() + 8_000 }), { status: "ok" });
     }
+    const file = join(data, "gateway.json");
+    const stolen = readFileSync(file, "utf8");
+    const { agentSeeds, botKey } = JSON.parse(stolen);
     await venue.sealstone(`hyperliquid revoke --from ${OWNER} --data ${data}`);
+    for (const name of readdirSync(data))
+      t.notMatch(readFileSync(join(data, name), "utf8"), new RegExp([agentSeeds.spot, agentSeeds.perp, botKey].join("|")), name);
+    writeFileSync(file, stolen);
     await until(async () => (await venue.clientOf(OWNER).margin.orders()).length === 0);
     await using _gateway = await start();
     t.match((await bot.info("historicalOrders"))[0], { status: "scheduledCancel" });

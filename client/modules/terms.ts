@@ -1,0 +1,69 @@
+/** CL60: a node that could choose a symbol, decimals, a tick or a lot would choose the size and the price of what is signed. So a client
+ *  takes its catalog only if the genesis or a certified state has the same terms. No request here names a market (CL47). */
+
+import { termsProofRoute } from "../../types/markets/terms_proof.ts";
+import { type Catalog, isSettled } from "../catalog.ts";
+import { verifyHeader } from "../certified_header.ts";
+import { catalogOfGenesis } from "../genesis_assets.ts";
+import { isUnavailable } from "../http.ts";
+import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
+import type { Node } from "./nodes.ts";
+import type { Session } from "./session.ts";
+
+/** One thing that a catalog says. A later state may add or drop a subject, and never says anything else about one. */
+type Fact = readonly [subject: string, fact: string];
+
+type Asked = Pick<Node, "chain" | "call" | "light"> & { readonly signal: AbortSignal | undefined };
+
+const NO_PROOF =
+  "The node cannot prove the terms of the assets and markets that the genesis does not list. Use a node of a release after 0.7.0.";
+
+/** Those of the genesis, until a client has had a proof. */
+const provenFacts = /* @__PURE__ */ new WeakMap<Session, ReadonlyMap<string, string>>();
+
+/** CL16: a single node that has chosen the chain is trusted. */
+export const provesTerms = ({ options, nodes }: Session): boolean => options.chainId !== undefined || nodes.inOrder().length > 1;
+
+/** Undefined if the terms are the chain's. It makes a request only for terms that it has not seen proven. */
+export async function checkTerms(session: Session, catalog: Catalog, { chain, call, light, signal }: Asked): Promise<Failure | undefined> {
+  const { genesis } = chain;
+  if (!provesTerms(session)) return undefined;
+  // Only a chain with markets has the proof. On the others, amounts come from `client.asset` (CL19).
+  if (genesis.markets === undefined && catalog.rules === undefined && catalog.traded.length === 0) return undefined;
+  // CL47: a node that left one market out would see which orders fail.
+  if (catalog.markets.some(({ market }, at) => market !== at + 1))
+    return fail("unprovenTerms", "The node leaves out a market. Use another node.");
+  const claimed = factsOf(catalog);
+  const known = provenFacts.get(session) ?? new Map(factsOf(catalogOfGenesis(genesis)));
+  if (claimed.every(([subject, fact]) => known.get(subject) === fact)) return undefined;
+  const [shown, { provenCatalogOf }] = await Promise.all([call(termsProofRoute, { fast: 1 }, { signal }), import("../terms_proof.ts")]);
+  if (!shown.ok) return isUnavailable(shown) ? fail("unprovenTerms", NO_PROOF) : unanswered(shown.failure);
+  // The state may be of any age, since an earlier market keeps its terms. So a halted chain can be read.
+  const validators = await light.trustOf(shown.value);
+  if (!validators.ok) return withAdvice(validators);
+  const header = verifyHeader(shown.value, validators.trust);
+  if (typeof header === "string") return fail(header);
+  const certified = provenCatalogOf(shown.value, { root: header.executedRoot, feeAsset: genesis.parameters.feeAsset });
+  if (certified === undefined) return fail("wrongRoot");
+  const facts = new Map(factsOf(certified));
+  provenFacts.set(session, facts);
+  const [falsified] = claimed.find(([subject, fact]) => (facts.get(subject) ?? fact) !== fact) ?? [];
+  if (falsified !== undefined) return fail("unprovenTerms", `The node reports false terms for ${falsified}. Use another node.`);
+  const [missing] = claimed.find(([subject]) => !facts.has(subject)) ?? [];
+  return missing === undefined ? undefined : fail("notCertified", `The node lists ${missing}, which no certified state has yet.`);
+}
+
+function factsOf({ feeAsset, assets, traded, markets }: Catalog): readonly Fact[] {
+  const facts: Fact[] = [["the fee asset", `${feeAsset}`]];
+  // Anybody can register and close assets, so only those with a symbol or an admission count.
+  for (const { asset, symbol, isNamed, decimals } of assets) if (isNamed) facts.push([`asset ${asset} as ${symbol}`, `${decimals}`]);
+  for (const { asset, decimals, grainDigits, unit } of traded)
+    facts.push([`asset ${asset} in the markets`, `${decimals} ${grainDigits}`], [`asset ${asset} with the unit ${unit}`, ""]);
+  for (const info of markets) {
+    const { market, symbol, base, quote, lot, tickValue, series, isolatedFund } = info;
+    const steps = [base.asset, base.decimals, base.grainDigits, quote.asset, quote.decimals, quote.grainDigits, lot, tickValue];
+    const terms = [...steps, isolatedFund, series?.perpetual, series?.kind, series?.strike, series?.expiryMs].join();
+    facts.push([`${isSettled(info) ? "the settled " : ""}market ${market}`, terms], [`market ${market} as ${symbol}`, ""]);
+  }
+  return facts;
+}

@@ -1,0 +1,150 @@
+/** CL60: what a node can make a client sign that knows its chain id. The node is real, and a proxy changes its responses. */
+
+import t, { type Test } from "tap";
+import { options } from "../../client/index.ts";
+import { margin as marginApi } from "../../modules/margin/api.ts";
+import { listOp } from "../../modules/options/test/options_fixture.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
+import { FAST, openVenue } from "../integrations/ccxt/local_venue.ts";
+
+const OPEN = { ...FAST, sealed: false };
+const TRADER = 1;
+
+async function openLab(t: Test) {
+  const venue = openVenue(t, { certifies: true, revision: LATEST_REVISION, version: marginApi.version });
+  venue.fixture.must(["venue", listOp()]);
+  const honest = venue.clientOf(TRADER);
+  await honest.markets.deposit({ asset: "ETH", amount: "50", ...OPEN });
+  await honest.margin.deposit({ amount: "1000", ...OPEN });
+  /** `lies` changes the body of each path that matches its key. It may return another response. */
+  function behind(lies, more = {}) {
+    const paths = [];
+    async function fetch(url, init) {
+      const { pathname } = new URL(url);
+      paths.push(init.method === "POST" ? "POST" : pathname);
+      const response = await venue.fetch(url, init);
+      const [, lie] = Object.entries(lies).find(([path]) => new RegExp(`${path}$`).test(pathname)) ?? [];
+      if (lie === undefined || !response.ok) return response;
+      const json = await response.json();
+      const other = lie(json);
+      return other instanceof Response
+        ? other
+        : Response.json(json, { headers: [...response.headers].filter(([name]) => /^seal/.test(name)) });
+    }
+    return {
+      client: venue.clientOf(TRADER, { chainId: venue.fixture.ledger.chainId, fetch, deadlineMs: 300, ...more }).use(options),
+      paths,
+    };
+  }
+  return { ...venue, honest, behind };
+}
+
+const perpetualIn = ({ markets }) => markets.find(({ contract }) => contract?.feed === "BTC/USD");
+const spotIn = ({ markets }) => markets.find(({ clearing }) => clearing === undefined);
+const optionIn = ({ markets }) => markets.find(({ series }) => series?.kind === "call");
+const SELL = { market: "ETH/USD", size: "1", price: "105", ...OPEN };
+
+t.test("CL60: a false symbol, decimal, tick, lot or contract is refused before anything is signed", async (t) => {
+  const { honest, behind } = await openLab(t);
+  const truthful = behind({});
+  t.strictSame(await truthful.client.markets.list(), await honest.markets.list());
+  t.match(await truthful.client.markets.sell(SELL), { status: "open" });
+  await truthful.client.markets.list();
+  t.equal(truthful.paths.filter((path) => path === "/v1/markets/proof").length, 1, "the terms are proven once");
+  const ofMarkets = {
+    lot: (list) => Object.assign(spotIn(list), { lot: spotIn(list).lot * 100 }),
+    tick: (list) => Object.assign(perpetualIn(list), { tickValue: perpetualIn(list).tickValue * 100 }),
+    pair: (list) => Object.assign(spotIn(list), { base: spotIn(list).quote, quote: spotIn(list).base }),
+    grain: (list) => list.assets[0].grainDigits++,
+    unit: (list) => list.assets[0].unit++,
+    successor: (list) => list.markets.push({ ...spotIn(list), market: list.markets.length + 1 }),
+    omission: (list) => list.markets.shift(),
+    underlying: (list) => Object.assign(perpetualIn(list).contract, { feed: "SOL/USD" }),
+    sizeDecimals: (list) => perpetualIn(list).contract.sizeDecimals++,
+    isolation: (list) => Object.assign(perpetualIn(list).contract, { isolatedFund: 1 }),
+    strike: (list) => optionIn(list).series.strike++,
+    kind: (list) => Object.assign(optionIn(list).series, { kind: "put" }),
+    expiry: (list) => Object.assign(optionIn(list).series, { expiryMs: optionIn(list).series.expiryMs + 1_000 }),
+    settlement: (list) => delete optionIn(list).series,
+  };
+  const ofAssets = {
+    decimals: ({ assets }) => assets.find(({ symbol }) => symbol === "ETH").decimals++,
+    symbol: ({ assets }) =>
+      Object.assign(
+        assets.find(({ symbol }) => symbol === "ETH"),
+        { symbol: "WETH" },
+      ),
+  };
+  for (const [path, lies] of Object.entries({ "/v1/markets": ofMarkets, "/v1/assets": ofAssets }))
+    for (const [name, lie] of Object.entries(lies)) {
+      const { client, paths } = behind({ [path]: lie }, { deadlineMs: 1 });
+      await t.rejects(client.markets.sell(SELL), /unprovenTerms|notCertified|false terms|no certified state|leaves out|contradicts/, name);
+      t.notOk(paths.includes("POST"), name);
+    }
+});
+
+t.test("CL60: a proof that is changed, incomplete or withheld proves nothing", async (t) => {
+  const { behind } = await openLab(t);
+  const flipped = (hex) => `${hex.slice(0, -2)}${hex.endsWith("00") ? "01" : "00"}`;
+  const tablesOf = ({ assets, traded, markets, declared }) => [assets, traded, markets, ...Object.values(declared)];
+  const lies = [0, 1, 2, 3, 4, 5, 6].flatMap((at) => [
+    (proof) => Object.assign(tablesOf(proof)[at], { records: flipped(tablesOf(proof)[at].records) }),
+    (proof) => Object.assign(tablesOf(proof)[at], { records: tablesOf(proof)[at].records.slice(0, -256) }),
+    (proof) => Object.assign(tablesOf(proof)[at], { records: "", siblings: tablesOf(proof)[at].siblings.slice(4) }),
+  ]);
+  for (const lie of [...lies, (proof) => delete proof.declared])
+    await t.rejects(behind({ "/v1/markets/proof": lie }).client.markets.list(), { reason: "wrongRoot" });
+  const missing = () => Response.json({ error: { code: "notFound" } }, { status: 404 });
+  await t.rejects(behind({ "/v1/markets/proof": missing }).client.markets.list(), { reason: "unprovenTerms" });
+});
+
+t.test("CL60: an amendment keeps the true side, price and options of its order", async (t) => {
+  const { honest, behind } = await openLab(t);
+  const { id } = await honest.markets.sell({ ...SELL, mode: "postOnly" });
+  for (const lie of [{ side: "buy" }, { price: 9_500 }, { isPostOnly: undefined }, { tillMs: 2 ** 45 }]) {
+    const { client, paths } = behind({ "/subaccounts/0": ({ orders }) => Object.assign(orders[0], lie) }, { deadlineMs: 1 });
+    await t.rejects(client.markets.amend({ id, size: "2", ...OPEN }), /other terms/, JSON.stringify(lie));
+    t.notOk(paths.includes("POST"));
+  }
+  await behind({}).client.markets.amend({ id, size: "2", ...OPEN });
+  t.match(await honest.markets.orders(), [{ side: "sell", price: "105.00", size: "2.00" }]);
+});
+
+t.test("CL60: a stop has the size of the true position, and keeps its true prices when it or its entry is amended", async (t) => {
+  const { honest, behind, clientOf } = await openLab(t);
+  const order = { market: "BTC-PERP", size: "4", price: "100", ...OPEN };
+  await clientOf(2).margin.deposit({ amount: "1000", ...OPEN });
+  await clientOf(2).margin.sell(order);
+  await honest.margin.buy(order);
+  const { client } = behind({
+    health({ output }) {
+      for (const position of output.positions) position.size = 1;
+      for (const trigger of output.triggers) Object.assign(trigger, { triggerPrice: 5_000, limit: 1, persists: undefined });
+    },
+  });
+  const stop = await client.margin.trigger({ market: "BTC-PERP", kind: "stop", triggerPrice: "90", ...OPEN });
+  t.match((await honest.margin.health()).triggers, [{ size: "4.00" }]);
+  await client.margin.amendTrigger({ id: stop.id, size: "3", ...OPEN });
+  const entry = await honest.margin.buy({ ...order, price: "95", stopLoss: "90" });
+  await client.margin.amend({ id: entry.id, size: "5", ...OPEN });
+  const terms = { triggerPrice: "90.00", limit: "85.50", persists: true };
+  t.match((await honest.margin.health()).triggers, [
+    { ...terms, size: "3.00" },
+    { ...terms, size: "5.00" },
+  ]);
+});
+
+t.test("CL47: an encrypted order is not sent if only a second list of the markets has its market", async (t) => {
+  const { behind } = await openLab(t);
+  const calls = {
+    buy: ({ margin }) => margin.buy({ market: "ETH-PERP", size: "1", price: "100" }),
+    bracket: ({ margin }) => margin.buy({ market: "ETH-PERP", size: "1", price: "100", stopLoss: "90" }),
+    close: ({ margin }) => margin.close({ market: "ETH-PERP" }),
+  };
+  for (const [name, call] of Object.entries(calls)) {
+    let count = 0;
+    const hide = ({ markets }) => count++ === 0 && markets.splice(markets.findIndex(({ contract }) => contract?.feed === "ETH/USD"));
+    const { client } = behind({ "/v1/markets": hide, "/v1/pretrade": (state) => Object.assign(state, { lastMarket: 2 }) });
+    await t.rejects(call(client), /may know the market of this order/, name);
+  }
+});
