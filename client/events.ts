@@ -21,6 +21,7 @@ import {
   retryAfterMsOf,
 } from "./http.ts";
 import { integerOf, type JsonObject, objectOf } from "./json.ts";
+import { runtimeFetch } from "./loopback.ts";
 import { type DepthChange, depthChangeOf, type MarketChange, marketChangeOf } from "./market_answers.ts";
 import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
 import { NodeProgress } from "./node_progress.ts";
@@ -154,7 +155,7 @@ interface Ended {
 
 function createSource({ baseUrl, check, openLink, heartbeatMs }: EventSource, { options, cursor, hasOthers }: Following) {
   const { signal } = options;
-  const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
+  const fetchLike: Fetch = options.fetch ?? runtimeFetch;
   const base = baseUrl.replace(/\/+$/, "").replace(/^ws(s?:)/i, "http$1");
   const target = targetOf(`${base}/v1/events`);
   const hasPassword = target !== undefined && "authorization" in target.headers;

@@ -21,6 +21,7 @@ import { type Fetch, type HttpAnswer, type HttpRequest, isPassingStatus, RETRY_A
 import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
 import { createNodeLightClient, type LightClientOptions } from "./light_client.ts";
 import { type ClientSocket, clientIpOf, createLinkRelay, upgrade } from "./links/gateway.ts";
+import { runtimeFetch } from "./loopback.ts";
 import { httpUrlOf, withoutCredentials } from "./node_address.ts";
 import { proveCheckpoint } from "./proven_checkpoint.ts";
 import { createRpc } from "./rpc.ts";
@@ -103,7 +104,7 @@ const OF_SETTINGS = ["otherChain", "otherCheckpoint", "checkpointNeeded"];
 /** Creates a `fetch` handler that verifies the responses of nodes, for edge functions and servers. */
 export function createGateway(options: GatewayOptions): Gateway {
   const { nodes, chainId, modules = [], deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
-  const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
+  const fetchLike: Fetch = options.fetch ?? runtimeFetch;
   const knowledge = createChainKnowledge();
   const readBody = createRequestBodyReader(BODY_BYTES_MAX);
   const { upgradeAt, ...relays } = createRelays(options, deadlineMs);

@@ -5,6 +5,7 @@ import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../types/r
 import { fast } from "../types/rpc/values.ts";
 import { type Answer, type Fetch, malformed, type RequestBody, refusalOf, request } from "./http.ts";
 import { objectOf } from "./json.ts";
+import { runtimeFetch } from "./loopback.ts";
 
 export interface RpcOptions {
   /** For example `http://127.0.0.1:8080`; a path in front of `/v1` is kept, and `user:password@` is sent as basic authentication. */
@@ -77,7 +78,7 @@ function hasUnreadCertificate(json: unknown): boolean {
 /** A response with a status among `otherResponses` is read like a success, and is a refusal only if that fails. */
 export async function callPath<T>(node: RpcOptions, path: string, options: PathCall<T>): Promise<Answer<T>> {
   const { read, body, waitMs = 0, signal, otherResponses, bytesMax } = options;
-  const fetchLike: Fetch = node.fetch ?? ((url, init) => fetch(url, init));
+  const fetchLike: Fetch = node.fetch ?? runtimeFetch;
   const withoutFast = options.isFastOwn === true ? path : path.replace(FAST, "");
   const { origin = node } = node;
   const asked = olderGateways.has(origin) ? withoutFast : path;

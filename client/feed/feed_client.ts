@@ -10,6 +10,7 @@ import {
   VALUE_LENGTH_MAX,
 } from "../../types/feed/messages.ts";
 import { applyPatch } from "../../types/feed/patch.ts";
+import { openWebSocket } from "../loopback.ts";
 
 /** Gets each value as a JSON text, and undefined when the topic is not pushed until further notice. */
 export type TopicListener = (value: string | undefined) => void;
@@ -118,7 +119,7 @@ export class FeedClient {
   }
 
   #connect(): void {
-    const { connect = (url) => new WebSocket(url) } = this.#options;
+    const { connect = openWebSocket } = this.#options;
     this.#deadlineMs = performance.now() + SILENCE_MS_MAX;
     try {
       const socket = connect(`${this.#nodes[0]?.replace(/^http/, "ws").replace(/\/+$/, "")}${FEED_PATH}`);

@@ -6,6 +6,7 @@ import { HEAD_TOPIC, KEEP_ALIVE_MS, parseJson } from "../../types/feed/messages.
 import { request } from "../http.ts";
 import { integerOf, objectOf } from "../json.ts";
 import type { ClientSocket } from "../links/gateway.ts";
+import { runtimeFetch } from "../loopback.ts";
 import { FeedClient } from "./feed_client.ts";
 
 export interface PageSocket extends Omit<ClientSocket, "send"> {
@@ -81,7 +82,7 @@ function connectToLiveNode(upstream: FeedClient, nodes: readonly string[], deadl
   });
   async function changeIfAhead(node: string, index: number): Promise<void> {
     const url = `${node.replace(/\/+$/, "")}/v1/status`;
-    const status = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs, signal: ending.signal });
+    const status = await request(runtimeFetch, { url, body: undefined, deadlineMs, signal: ending.signal });
     const isAhead = status.ok && (integerOf(objectOf(status.value.json)?.executedHeight) ?? 0) >= height + STALL.blocks;
     if (!isAhead || stillIntervals < STALL.intervals || ending.signal.aborted) return;
     stillIntervals = 0;

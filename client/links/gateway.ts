@@ -2,6 +2,7 @@
 
 import { AddressShares, addressOfHost } from "../../types/collections/address_shares.ts";
 import { LINK_CLOSE_CODES, LINK_MESSAGE_BYTES_MAX } from "../../types/rpc/order_link.ts";
+import { openWebSocket } from "../loopback.ts";
 import { socketUrlOf } from "./send.ts";
 
 /** What the WebSockets of Deno, Cloudflare Workers and the package `ws` have in common. */
@@ -133,7 +134,7 @@ export function upgrade(request: Request, info: unknown, pass: LinkRelay["pass"]
 /** Undefined if the runtime refuses the URL. */
 function connect(url: string): WebSocket | undefined {
   try {
-    return Object.assign(new WebSocket(url), { binaryType: "arraybuffer" });
+    return Object.assign(openWebSocket(url), { binaryType: "arraybuffer" });
   } catch {
     return undefined;
   }

@@ -13,6 +13,7 @@ import {
   transactionsMessageOf,
 } from "../../types/rpc/order_link.ts";
 import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
+import { openWebSocket } from "../loopback.ts";
 import { atTurnEnd } from "../submissions.ts";
 import type { LinkOutcome, LinkSending } from "./outcome.ts";
 import { helloOf, type PushedPrices, pricesOf, refusalIn, resultOf } from "./records.ts";
@@ -123,7 +124,7 @@ export class OrderLink {
     if (nowMs < this.#pauseEndsMs) return undefined;
     let socket: WebSocket;
     try {
-      socket = new WebSocket(this.#url);
+      socket = openWebSocket(this.#url);
     } catch {
       // A page over HTTPS may not open `ws:`, and Deno may lack the permission.
       this.#pause();

@@ -4,6 +4,7 @@ import { type Command, Option } from "commander";
 import { type HttpAnswer, request } from "../../client/http.ts";
 import { type Answer, type ChainId, type Checkpoint, createRpc, type LightClient, type Rpc, type RpcFailure } from "../../client/index.ts";
 import { createLightClient } from "../../client/light_client.ts";
+import { runtimeFetch } from "../../client/loopback.ts";
 import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
 import { DEFAULT_URL } from "../../client/testnet.ts";
 import type { Schema } from "../../types/schema/index.ts";
@@ -63,7 +64,7 @@ export const nameOf = withoutCredentials;
 /** Fetches `/v1/PATH`. Throws CommandFailure; `advice` is shown if the node does not respond. */
 export async function requestJson(node: string, { path, advice }: { readonly path: string; readonly advice: string }): Promise<HttpAnswer> {
   const url = `${baseUrlOf(node)}/v1/${path}`;
-  const answer = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: REQUEST_DEADLINE_MS, signal: undefined });
+  const answer = await request(runtimeFetch, { url, body: undefined, deadlineMs: REQUEST_DEADLINE_MS, signal: undefined });
   if (answer.ok && answer.value.json !== undefined) return answer.value;
   const why = answer.ok ? `HTTP ${answer.value.httpStatus}` : reasonOf(answer.failure);
   throw new CommandFailure("environment", `${nameOf(url)} does not answer; ${advice} (${why})`);

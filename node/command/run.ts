@@ -3,6 +3,7 @@
 import process from "node:process";
 import { EXIT_CODES, reportFailure, usageFailure } from "./failure.ts";
 import { useResolver } from "./names/resolver.ts";
+import { exemptLoopbackFromProxy } from "./proxy.ts";
 import { disableDebuggerSignal } from "./signals.ts";
 
 export interface Command {
@@ -21,6 +22,7 @@ export const END_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** Exits even if sockets or threads were left open, because a supervisor waits for the exit code. */
 export async function runCommand({ name, run, hasVerdict }: Command): Promise<void> {
   useResolver();
+  exemptLoopbackFromProxy();
   if (hasVerdict) process.on("exit", failEarlyExit);
   const fail = (error: unknown): void => end(reportFailure(error, name));
   // A running validator also listens for these events, and shuts down in its own way.

@@ -4,6 +4,7 @@ import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
 import { failureOf } from "../command/failure.ts";
 import { useResolver } from "../command/names/resolver.ts";
+import { exemptLoopbackFromProxy } from "../command/proxy.ts";
 import { configOfObject, readConfig } from "../config/config.ts";
 import { withReadFailure } from "../driver/store_errors.ts";
 import { withApplication } from "../modules/application_file.ts";
@@ -26,6 +27,7 @@ export async function runNodeThread(builtIn: readonly NodeModuleEntry[]): Promis
   const lines = openPort(logEnd, () => undefined);
   const { log, reportLostLines } = createThreadLog(lines, { thread: "main", base: null });
   useResolver();
+  exemptLoopbackFromProxy();
   const last = await run(setup, builtIn, log).then(
     (end): NodeReport => ({ type: "ended", end }),
     (error: unknown): NodeReport => ({ type: "failed", error: errorToData(failureOf(withReadFailure(error))) }),

@@ -1,9 +1,13 @@
 /** `sealstone/testnet`: starts real validators on this machine from a program or a test, which can then break them, or runs a
  *  chaos scenario around its clients. */
 
+import { exemptLoopbackFromProxy } from "../../node/command/proxy.ts";
 import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
 import type { ScenarioOptions, ScenarioRun } from "../chaos/scenario_options.ts";
+
+// A testnet is all on loopback, and Deno reads the variables at the program's first request.
+exemptLoopbackFromProxy();
 
 export type { FaultInput as Fault } from "../../chaos/faults/index.ts";
 export type { Checker, CheckerResult } from "../../chaos/history/checker.ts";

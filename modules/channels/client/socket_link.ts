@@ -1,6 +1,7 @@
 /** CH8: a link over the runtime's WebSocket. Each request has an `id`, which its response repeats. */
 
 import { objectOf } from "../../../client/json.ts";
+import { openWebSocket } from "../../../client/loopback.ts";
 import { inputError, show } from "../../../client/modules/errors.ts";
 import { MESSAGE_BYTES_MAX } from "../wire/messages.ts";
 import type { ChannelLink } from "./ports.ts";
@@ -33,7 +34,7 @@ export function createSocketLink(url: string): ChannelLink {
   }
 
   function connect(): Connection {
-    const connection: Connection = { socket: new WebSocket(url), waiting: new Map(), silentSinceMs: undefined };
+    const connection: Connection = { socket: openWebSocket(url), waiting: new Map(), silentSinceMs: undefined };
     const { socket, waiting } = connection;
     socket.onopen = () => {
       for (const { text } of waiting.values()) socket.send(text);

@@ -2,6 +2,7 @@
 
 import { pause } from "../../../client/events.ts";
 import { request } from "../../../client/http.ts";
+import { runtimeFetch } from "../../../client/loopback.ts";
 import { publicKeyOf } from "../../../client/rekey/present_key.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { requestSigningBytes } from "../crypto/requests.ts";
@@ -50,7 +51,7 @@ export async function askOperator(
   const url = `${base.replace(/\/+$/, "")}${OPERATOR_PATH}`;
   async function post(asked: OperatorRequest): Promise<OperatorResponse> {
     const body = { contentType: "application/json", bytes: asciiBytes(JSON.stringify(requestSchema.write(asked))) };
-    const answer = await request(context.session.options.fetch ?? fetch, { url, body, deadlineMs: REQUEST_DEADLINE_MS, signal });
+    const answer = await request(context.session.options.fetch ?? runtimeFetch, { url, body, deadlineMs: REQUEST_DEADLINE_MS, signal });
     const response = answer.ok ? responseSchema.read(answer.value.json) : undefined;
     if (response === undefined) throw unreachable(answer.ok ? "sent no valid response" : "does not respond");
     return response;

@@ -4,10 +4,8 @@
 import { addAbortListener } from "node:events";
 import process from "node:process";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import { hasProxy } from "../../../types/loopback.ts";
 import { type Ask, NAMES_MAX, needsLookup } from "./helpers.ts";
-
-/** Behind a proxy a name need not resolve here. */
-const PROXY_VARIABLES = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY"].flatMap((name) => [name, name.toLowerCase()]);
 
 export function guardFetch(runtimeFetch: typeof fetch, ask: Ask): typeof fetch {
   /** Their connections may be open, and then work without a name server. */
@@ -29,7 +27,8 @@ export function guardFetch(runtimeFetch: typeof fetch, ask: Ask): typeof fetch {
   return (input, init) => {
     const url = URL.parse(input instanceof Request ? input.url : input);
     const name = url !== null && /^https?:$/.test(url.protocol) ? url.hostname.replace(/^\[|\]$/g, "") : undefined;
-    const isGuarded = name !== undefined && needsLookup(name) && !PROXY_VARIABLES.some((variable) => process.env[variable]);
+    // Behind a proxy a name need not resolve here.
+    const isGuarded = name !== undefined && needsLookup(name) && !hasProxy(process.env);
     return isGuarded ? fetchByName(name, input, init) : runtimeFetch(input, init);
   };
 }

@@ -47,6 +47,8 @@ export class RpcRequest extends IncomingMessage {
   }
 
   set upgrade(isOffered: boolean | null) {
+    // CL53: the parser sets this after the target. A client that takes this server for its proxy sends a whole URL (RFC 9112, 3.2.2).
+    if (this.url?.startsWith("http://") === true) this.url = this.url.replace(/^http:\/\/(localhost|[\d.]+|\[::1\])(:\d+)?(?=\/)/, "");
     this.offersUpgrade = isOffered;
   }
 }
