@@ -11,7 +11,7 @@ import { MODULES } from "../../modules/index.ts";
 import { clientOf, orFail, type TrustChoice } from "../../node/cli/client.ts";
 import { baseUrlOf, fetchAs } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
-import { withLastingTrust } from "../../node/cli/restart.ts";
+import { withGenesisTrust } from "../../node/cli/restart.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
@@ -83,7 +83,7 @@ async function settingsOf(options: SiteOptions): Promise<Settings> {
 /** LG6: what `venue.json` holds. Throws CommandFailure. */
 export async function describeVenue(settings: Settings, choice: TrustChoice): Promise<VenueJson> {
   // CL41: it runs each day on a node of the venue, and stores no checkpoint of its own.
-  const client = clientOf(withLastingTrust(choice)).use(custody);
+  const client = clientOf(withGenesisTrust(choice)).use(custody);
   const { chainId, genesis } = await orFail(client.chain());
   const { finalHeight, modules = [] } = await fetchAs(choice, "status", statusSchema);
   if (finalHeight === 0) throw usageFailure("nothing is final there yet: start the validators first");

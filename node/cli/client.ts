@@ -13,6 +13,8 @@ const { suite: bls } = await loadBlsBackend();
 export interface TrustChoice extends NodeChoice {
   readonly chain?: string | undefined;
   readonly checkpoint?: string | undefined;
+  /** Gets each client that is made of this choice, in order to renew its trust (CL41). */
+  readonly onClient?: (client: Client) => void;
 }
 
 export const CHAIN_OPTION = ["--chain <id>", "refuse any other chain (default: trust the chain id that the node reports)"] as const;
@@ -36,7 +38,7 @@ export function clientOf(
   if (chainId !== undefined && parseId(chainId) === undefined)
     throw usageFailure(`--chain must be a chain id of 64 hex digits, not ${JSON.stringify(chainId)}`);
   const checkpoint = checkpointOf(choice);
-  return createClient({
+  const client = createClient({
     url: [choice.node, ...(choice.others ?? [])].map((node) => baseUrlOf(node)),
     chainId,
     checkpoint,
@@ -45,6 +47,8 @@ export function clientOf(
     feeCap: feeCapOf(),
     requestDeadlineMs: choice.requestDeadlineMs ?? REQUEST_DEADLINE_MS,
   });
+  choice.onClient?.(client);
+  return client;
 }
 
 export interface Executed<Success = Receipt> {

@@ -5,6 +5,7 @@ import { lstatSync, readdirSync, readFileSync, renameSync, writeFileSync } from 
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+import { TimestampMs } from "../../types/ids.ts";
 import { integerOf } from "./options.ts";
 
 interface PublishedAddress {
@@ -17,6 +18,9 @@ interface PublishedAddress {
 const DEFAULT_PORT = 8080;
 const ADDRESS_FILE = "address.json";
 const PROBE_DEADLINE_MS = 2_000;
+
+/** The time of every development chain's genesis. The first block takes its time from the clock, however old the genesis is. */
+export const DEV_GENESIS_TIME_MS = TimestampMs.of(Date.UTC(2025, 0, 1));
 
 export const registryPath = (): string => join(tmpdir(), `sealstone-testnets-${userInfo().uid}`);
 

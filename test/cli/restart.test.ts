@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
@@ -13,7 +13,7 @@ import { checkIsAccount } from "../../client/rekey/deposits.ts";
 import { createSocketLink } from "../../modules/channels/client/socket_link.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf } from "../../node/cli/client.ts";
-import { storeCheckpoint, withStoredCheckpoint } from "../../node/cli/restart.ts";
+import { storeCheckpoint, withLastingTrust, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { findPeerFolder } from "../../node/command/peers.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
@@ -44,6 +44,7 @@ modules: { members: { epochMin: 1h }, bridges: {}, channels: {}, rent: {} }
   }),
 });
 
+process.env.XDG_STATE_HOME = join(folder, "state");
 const { now } = Date;
 
 async function startOldChain(name: string, port: number) {
@@ -103,6 +104,21 @@ t.test("CL41: a stored checkpoint replaces only the one that it follows from, on
   t.equal(await chosen({ chain: "1".repeat(64) }), choice.checkpoint);
   writeFileSync(join(choice.data, "checkpoint.txt"), "genesis");
   await t.rejects(chosen({}), /is damaged/);
+});
+
+t.test("CL41: a program without a directory stores a checkpoint, and then no longer believes all sets", async (t) => {
+  const choice = { node: url, chain: chainId };
+  const file = join(folder, "state", "sealstone", "checkpoints", chainId, "checkpoint.txt");
+  // One start waits only a few seconds for its proof.
+  await until("it is stored", async () => (await withLastingTrust(choice)).checkpoint !== "genesis");
+  const whileDown = await withLastingTrust({ ...choice, node: `http://127.0.0.1:${towerPort}` });
+  t.match(whileDown.checkpoint, new RegExp(`^${epoch}:${validatorSetHash}:\\d+$`));
+  t.equal((await withLastingTrust({ ...choice, checkpoint: "genesis" })).checkpoint, "genesis");
+  t.equal((await withLastingTrust({ node: url })).checkpoint, "genesis");
+  writeFileSync(file, `${flagOf(11)}\n${chainId}\n`);
+  const expired = clientOf(await withLastingTrust(choice));
+  await t.rejects(expired.balance({ account: venue.account }), { reason: "checkpointNeeded" });
+  rmSync(file);
 });
 
 t.test("AK9: a chain without key changes takes a deposit for any id", (t) => t.resolves(checkIsAccount(venue, venue.account)));

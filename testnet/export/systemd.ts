@@ -110,14 +110,16 @@ function programUnit({ name, files, node, argumentsOf }: PlacedProgram, source: 
 
 const credentialOf = (name: string, file: string): string => `LoadCredential=${file}:${SETTINGS}/${name}/${file}`;
 
-/** Runs a command of `sealstone` that keeps no data, so a restart is always safe. */
+/** Runs a command of `sealstone` that keeps only a checkpoint (CL41), so a restart is always safe. */
 function commandUnit(given: Readonly<Record<"name" | "source", string> & Record<"words" | "settings", readonly string[]>>): string {
   const { name, source, words, settings } = given;
   const lines = `ExecStart=${source}/node_modules/.bin/node scripts/sealstone.ts ${words.join(" ")}
 ${settings.join("\n")}
 Restart=always
 RestartSec=5
-DynamicUser=yes`;
+DynamicUser=yes
+StateDirectory=sealstone/${name}
+Environment=XDG_STATE_HOME=%S/sealstone/${name}`;
   return unitText({ description: name, lines, source });
 }
 

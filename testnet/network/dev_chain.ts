@@ -10,13 +10,10 @@ import { withSymbols } from "../../node/config/genesis_venue.ts";
 import { symbols } from "../../types/assets/symbols.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import { type AccountId, TimestampMs } from "../../types/ids.ts";
+import type { AccountId } from "../../types/ids.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { FIRST_NONCE, type FundedAccount } from "../load/transactions.ts";
 import { FEE_ASSET } from "./parameters.ts";
-
-/** The first block takes its time from the clock, however old the genesis is. */
-export const DEV_GENESIS_TIME_MS = TimestampMs.of(Date.UTC(2025, 0, 1));
 
 /** Assets after the fee asset that the chain has even without markets. */
 export const DEV_EXTRA_ASSETS = 2;

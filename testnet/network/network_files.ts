@@ -12,6 +12,7 @@ import { KEY_FILE_COST_MIN, type ValidatorKeys } from "../../crypto/key_file.ts"
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import type { FinalityChoice } from "../../node/command/finality_option.ts";
 import type { RevisionChoice } from "../../node/command/revision_option.ts";
+import { DEV_GENESIS_TIME_MS } from "../../node/command/testnet_registry.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
 import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { withChosenFinality } from "../../node/config/genesis_finality.ts";
@@ -36,7 +37,7 @@ import { FIRST_NONCE, type FundedAccount } from "../load/transactions.ts";
 import type { SignaturesChoice } from "../options/signatures_option.ts";
 import type { Route } from "../proxy/connections.ts";
 import { writeRoster } from "../trace/roster.ts";
-import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withTestnetSymbols } from "./dev_chain.ts";
+import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, withTestnetSymbols } from "./dev_chain.ts";
 import { loopbackAddressOf, loopbackHost, usesIpv6 } from "./loopback.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
 import { canBind, chooseFreePorts } from "./ports.ts";

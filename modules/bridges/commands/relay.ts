@@ -35,7 +35,7 @@ export function addRelay(parent: Command): void {
     .option("--chain <id>", "twice, in the same order: refuse any other chain", collect)
     .option(
       "--checkpoint <epoch:hash[:timeMs]>",
-      'twice, in the same order: a validator set that you trust, or "genesis" (default)',
+      'twice, in the same order: a validator set that you trust, or "genesis"; default: the one that the last run has stored',
       collect,
     )
     .option("--bridge <name>", "only this bridge; default: all between the two chains")
@@ -52,9 +52,10 @@ async function relay(options: Options): Promise<void> {
   disableDebuggerSignal();
   const urls = nodes.map((list) => list.split(",").map((url) => url.trim()));
   const signer = await readSigner({ ...options, node: urls[0]?.[0] ?? "" });
-  const [first, second] = urls.map(([node = "", ...others], end) =>
-    clientOf(withLastingTrust({ node, others, chain: options.chain?.[end], checkpoint: options.checkpoint?.[end] }), signer),
-  ) as [Client, Client];
+  const choices = urls.map(([node = "", ...others], end) =>
+    withLastingTrust({ node, others, chain: options.chain?.[end], checkpoint: options.checkpoint?.[end] }),
+  );
+  const [first, second] = (await Promise.all(choices)).map((choice) => clientOf(choice, signer)) as [Client, Client];
   using _funds = await watchFeeFunds([first, second], options);
   const run = async (): Promise<void> => {
     const relayer = startRelayer({ ends: [first, second], bridge: options.bridge, delayMs, onEvent: (event) => print(event, options) });

@@ -91,7 +91,7 @@ function runService(verb: string, choice: ServiceChoice, start: (settings: Servi
   const channelsMax = integerOf(choice.channelsMax, { name: "--channels-max", min: 1, max: CHANNELS_MAX, fallback: CHANNELS_MAX_DEFAULT });
   disableDebuggerSignal();
   return usingStore(choice, { creates: true }, async (store: ChannelStore) => {
-    const client = clientOf({ ...withLastingTrust(choice), others }, await readSigner(choice));
+    const client = clientOf({ ...(await withLastingTrust(choice)), others }, await readSigner(choice));
     const accounts = choice.account && (await Promise.all(choice.account.map((each) => resolveAccount(each, { name: "--account", node }))));
     const failed = (what: string) => (error: unknown) => {
       throw systemCodeOf(error) === undefined ? error : new CommandFailure("environment", `${what}: ${messageOf(error)}`);

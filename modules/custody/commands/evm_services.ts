@@ -49,7 +49,7 @@ const SERVICE = {
     parse: duration({ plainUnit: "s", minMs: 100, maxMs: 60_000 }),
   },
   ...TRUST,
-  "--checkpoint <epoch:hash[:timeMs]>": "a validator set that you trust; it expires, unlike the default, genesis",
+  "--checkpoint <epoch:hash[:timeMs]>": 'a validator set that you trust, or "genesis"; default: the one that the last run has stored',
 } as const;
 /** CU7: without it, a node could prove the records of a chain that it has made up. */
 const PINNED = { "--chain <id>": required("the id of the venue's chain; every record is proven under it") } as const;
@@ -123,7 +123,7 @@ const serve = failing(async (input: ServiceInput, account: Signer | undefined, c
   const stopping = new AbortController();
   const { signal } = stopping;
   const [evm, signer] = [await providerOf(input, signal), await signerOf(input)];
-  const client = clientOf(withLastingTrust(input), account);
+  const client = clientOf(await withLastingTrust(input), account);
   const service = await create({ custody: client.use(custody).custody, evm, signer, log }, signal);
   const funds = [new FeeFunds(account === undefined ? etherFundsOf(service, signer.address) : serviceFundsOf(client), log)];
   const { serveMetrics } = await import("../node/service_metrics.ts");

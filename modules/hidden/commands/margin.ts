@@ -104,7 +104,7 @@ async function keep(pool: string, options: Options & MetricsChoice & { readonly 
   const { take, once, rate, advanceMax, json } = options;
   if (once === true && take === true) throw usageFailure("--take goes without --once");
   if (advanceMax !== undefined && take !== true) throw usageFailure("--advance-max goes with --take");
-  const wallet = await walletOf(withLastingTrust(options));
+  const wallet = await walletOf(await withLastingTrust(options));
   if (once === true) {
     const renewed = await explained(wallet.renew({ pool, rate, prove: false }));
     return printReceipt(renewed, `renewed the band at ${renewed.rate}`, options, { rate: renewed.rate });

@@ -4,7 +4,6 @@ import type { Client } from "../../../client/index.ts";
 import { fail, unanswered } from "../../../client/modules/failures.ts";
 import type { Nodes } from "../../../client/modules/nodes.ts";
 import { clientOf, type TrustChoice } from "../../../node/cli/client.ts";
-import { withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { pause } from "../../../node/command/pause.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
@@ -31,7 +30,7 @@ export async function connect(choice: ChainChoice, connecting: Connecting) {
   disableDebuggerSignal();
   const { otherNode: others = [] } = choice;
   const account = await readSigner(choice);
-  const plain = clientOf({ ...withLastingTrust(choice), others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) }, account);
+  const plain = clientOf({ ...choice, others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) }, account);
   await awaitActivation(nodesOf(plain), connecting);
   if (connecting.signal.aborted) return undefined;
   const { oracles: client, options } = plain.use(oracles).use(series);

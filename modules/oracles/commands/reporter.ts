@@ -6,7 +6,7 @@ import { orFail, printable, withTrustOptions } from "../../../node/cli/client.ts
 import type { Ending } from "../../../node/cli/commands.ts";
 import { type MetricsChoice, metricsOption, watchFeeFunds } from "../../../node/cli/fee_funds/watch.ts";
 import { baseUrlOf } from "../../../node/cli/node_option.ts";
-import { whenNodeIsUp } from "../../../node/cli/restart.ts";
+import { whenNodeIsUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { fromOption } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { EXIT_CODES } from "../../../node/command/failure.ts";
@@ -108,7 +108,8 @@ async function report(run: Run, options: Options, restartTimer: () => void): Pro
     import("./surfaces.ts"),
   ]);
   const counts: ReportCounts = { accepted: 0, failed: 0 };
-  const start = () => connect(options, { ...run, onWait: restartTimer });
+  const trusted = options.dryRun === true ? options : await withLastingTrust(options);
+  const start = () => connect(trusted, { ...run, onWait: restartTimer });
   const chain = options.dryRun === true ? undefined : await orFail(options.duration === undefined ? whenNodeIsUp(start, run) : start());
   using _funds = await watchFeeFunds(chain === undefined ? [] : [chain.payer], { metrics: options.metrics, log });
   const publish = chain === undefined ? printReadings(options, counts) : sendReports(chain, counts);

@@ -48,7 +48,7 @@ async function keep(options: Options): Promise<void> {
   disableDebuggerSignal();
   const signer = isDryRun ? undefined : await readSigner(options);
   const isOnce = isDryRun || options.once === true;
-  const payer = clientOf(withLastingTrust(options), signer);
+  const payer = clientOf(await withLastingTrust(options), signer);
   const client = payer.use(rent).rent;
   const { dayMs } = await orFail(isOnce ? client.status() : startWhenUp(() => client.status()));
   using _funds = await watchFeeFunds([payer], options);

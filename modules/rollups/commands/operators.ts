@@ -10,7 +10,7 @@ import { type MetricsChoice, metricsOption, watchSigner } from "../../../node/cl
 import { feeCapOf } from "../../../node/cli/fee_offer.ts";
 import { baseUrlOf, checkpointOf } from "../../../node/cli/node_option.ts";
 import { warn } from "../../../node/cli/outcome.ts";
-import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
+import { startWhenUp, withGenesisTrust } from "../../../node/cli/restart.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { CommandFailure, usageFailure } from "../../../node/command/failure.ts";
@@ -81,7 +81,7 @@ async function replicaOptionsOf(text: string, choice: ReplicaChoice, role: strin
     rollup,
     url: [choice.node, ...(choice.alsoNode ?? [])].map((url) => baseUrlOf(url)),
     chainId: choice.chain,
-    checkpoint: checkpointOf(withLastingTrust(choice)),
+    checkpoint: checkpointOf(withGenesisTrust(choice)),
     feeCap: feeCapOf(),
     ...(choice.from === undefined ? await presentKeyIn(choice.seedFile) : { seed: testnetSeed(Number(choice.from)) }),
     directory: choice.data ?? `rollup-${rollup}-${role}`,
@@ -132,7 +132,7 @@ async function untilSignal(service: RollupService, { supervised }: ReplicaChoice
 async function exit(text: string, method: string | undefined, words: readonly string[], choice: ReplicaChoice & CallChoice): Promise<void> {
   const options = await replicaOptionsOf(text, choice, "exit");
   const methods =
-    method === undefined ? "" : methodsOf((await orFail(loadRollup(clientOf(withLastingTrust(choice)), options.rollup))).program);
+    method === undefined ? "" : methodsOf((await orFail(loadRollup(clientOf(withGenesisTrust(choice)), options.rollup))).program);
   const args = method === undefined ? undefined : await argumentsOf({ methods, method, words }, choice);
   const ending = new AbortController();
   const next = `go on with: sealstone rollup exit ${options.rollup}. A claim of yours is undefended until then`;

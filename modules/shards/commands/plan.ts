@@ -49,7 +49,7 @@ async function plan(options: Options): Promise<void> {
   const gasTarget = integerOf(options.gasTarget, { name: "--gas-target", min: 1, max: 2 ** 32 - 1, fallback: 0 }) || undefined;
   const isDryRun = options.dryRun === true;
   disableDebuggerSignal();
-  const client = clientOf(withLastingTrust(options), isDryRun ? undefined : await readSigner(options));
+  const client = clientOf(await withLastingTrust(options), isDryRun ? undefined : await readSigner(options));
   const { count, planner, mayMove } = await orFail(startWhenUp(() => standingOf(client)));
   if (!isDryRun && !mayMove) throw usageFailure(`this key may not move markets; use that of the venue, or of the planner ${planner}`);
   using _funds = await watchFeeFunds([client], options);

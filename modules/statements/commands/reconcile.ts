@@ -115,8 +115,8 @@ async function reportsOf(
   const float = options.float && (await resolveAccount(options.float, { name: "--float", node }));
   const from = seedFile === undefined && options.float !== float && /^\d{1,9}$/.test(options.float ?? "") ? options.float : undefined;
   if (options.repair) disableDebuggerSignal();
-  const trusting = (choice: TrustChoice): TrustChoice => (options.watch ? withLastingTrust(choice) : choice);
-  const client = clientOf(trusting(options), options.repair && (await readSigner({ node, seedFile, from })));
+  const trusting = async (choice: TrustChoice): Promise<TrustChoice> => (options.watch ? withLastingTrust(choice) : choice);
+  const client = clientOf(await trusting(options), options.repair && (await readSigner({ node, seedFile, from })));
   const onRepair = ({ reference, to, nonce }: { reference: number; to: string; nonce: number }): void =>
     warn(`repairing reference ${reference} to ${to} with nonce ${nonce}`);
   const repair = dailyLimit === undefined ? undefined : { dailyLimit, journal, onRepair };
@@ -125,7 +125,7 @@ async function reportsOf(
     ...flags,
     ...how,
     account,
-    peer: peerUrl === undefined ? undefined : clientOf(trusting({ node: peerUrl, chain: options.peerChain })),
+    peer: peerUrl === undefined ? undefined : clientOf(await trusting({ node: peerUrl, chain: options.peerChain })),
     asset,
     with: options.with,
     fees,

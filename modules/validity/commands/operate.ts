@@ -48,7 +48,7 @@ async function operate(asset: string | undefined, options: OperateOptions): Prom
     import("../node/kimchi/library.ts"),
   ]);
   requireLibrary();
-  const [choice, client] = [choiceOf(asset, options), await signerOf(withLastingTrust(options))];
+  const [choice, client] = [choiceOf(asset, options), await signerOf(await withLastingTrust(options))];
   const onEvent = (event: Event): void => void process.stdout.write(`${options.json === true ? JSON.stringify(event) : textOf(event)}\n`);
   using _funds = await watchSigner(options);
   const stopping = new AbortController();

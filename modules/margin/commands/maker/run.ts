@@ -29,7 +29,7 @@ export async function runMaker(choice: MakerChoice): Promise<void> {
   disableDebuggerSignal();
   const { settings, termsIn } = await readMakerFiles(choice, log);
   const { otherNode: others = [], duration, metrics } = choice;
-  const nodes = { ...withLastingTrust(choice), others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) };
+  const nodes = { ...(await withLastingTrust(choice)), others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) };
   const client = clientOf(nodes, await readSigner(choice));
   const funds = new FeeFunds(serviceFundsOf(client), log);
   const hasFeeFunds = (): boolean => funds.level !== "reserve";

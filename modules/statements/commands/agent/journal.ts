@@ -1,11 +1,10 @@
 /** BR17 The journal of repairs: an SQLite file that binds each repair to one nonce. A commit is on disk when it returns. */
 
 import { mkdirSync } from "node:fs";
-import { homedir } from "node:os";
-import { dirname, join } from "node:path";
-import process from "node:process";
+import { dirname } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { CommandFailure, messageOf, usageFailure } from "../../../../node/command/failure.ts";
+import { statePath } from "../../../../node/command/state_path.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { keyOfRepair, type Repair } from "../../books/repairable.ts";
 
@@ -45,9 +44,8 @@ const SCHEMA = `PRAGMA busy_timeout = 10000; PRAGMA synchronous = EXTRA; PRAGMA 
 
 /** It does not depend on the working directory, so that an agent that is started elsewhere finds it. */
 export function defaultJournalPath({ chainId, float }: JournalOwner): string {
-  const { XDG_STATE_HOME } = process.env;
   const name = `${chainId.slice(0, 16)}-${float.slice(0, 16)}.sqlite`;
-  return join(XDG_STATE_HOME || join(homedir(), ".local", "state"), "sealstone", "repairs", name);
+  return statePath("repairs", name);
 }
 
 /** It and the methods throw CommandFailure. A damaged file is never replaced. */
