@@ -73,12 +73,13 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
   const roundTripMs = roundTripMsOf(options.roundTrip);
   const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
   const modules = await foundingModulesOf(chosen.revision, applicationFile);
-  const founded = options.venue === undefined ? undefined : await foundVenue(options.venue, modules);
+  const known = { modules, revision: chosen.revision };
+  const hosts = options.hosts?.split(",").filter((host) => !isLoopback(host.trim()));
+  const founded = options.venue === undefined ? undefined : await foundVenue(options.venue, { ...known, hosts });
   const target = founded === undefined ? readTarget(directory, options) : venueTarget(directory, founded.venue, options);
   const { name = founded?.venue.name ?? "sealstone" } = options;
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
-  const known = { modules, revision: chosen.revision };
   const chain = founded === undefined ? await fromTemplate(options.template, known) : fromVenue(founded, known);
   const written = await writeDeployment(target, {
     genesisOf: (validators) =>

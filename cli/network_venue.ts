@@ -11,8 +11,8 @@ import { readTextFile } from "../node/config/text_file.ts";
 import { withApplication } from "../node/modules/application_file.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../node/venue_file/account_names.ts";
 import { VENUE_FILE } from "../node/venue_file/program_settings.ts";
-import { readVenue } from "../node/venue_file/read.ts";
-import type { Venue, VenueModuleEntry, VenueProgram } from "../node/venue_file/venue.ts";
+import { readVenue, type VenueOptions } from "../node/venue_file/read.ts";
+import type { Venue, VenueProgram } from "../node/venue_file/venue.ts";
 import type { NewNetwork } from "../testnet/export/deployment.ts";
 import type { NetworkProgram } from "../testnet/export/parts.ts";
 import { toHex } from "../types/bytes.ts";
@@ -32,7 +32,7 @@ export interface FoundedVenue {
 }
 
 /** Writes nothing. Throws CommandFailure. */
-export async function foundVenue(file: string, modules: readonly VenueModuleEntry[]): Promise<FoundedVenue> {
+export async function foundVenue(file: string, chain: Pick<VenueOptions, "modules" | "revision" | "hosts">): Promise<FoundedVenue> {
   const seeds = new Map<string, Uint8Array>();
   function accountOf(name: string, given: AccountId | undefined): AccountId {
     if (given !== undefined) return given;
@@ -40,7 +40,7 @@ export async function foundVenue(file: string, modules: readonly VenueModuleEntr
     seeds.set(name, seed);
     return toHex<AccountId>(ed25519PublicKeyOf(seed));
   }
-  const venue = await readVenue(file, { modules, accountOf, warn });
+  const venue = await readVenue(file, { ...chain, accountOf, warn });
   const files = [{ path: ACCOUNT_NAMES_FILE, text: accountNamesText(venue) }];
   const accounts = venue.accounts.map(({ name, id, seedFile }) => {
     const seed = seeds.get(name);

@@ -4,9 +4,11 @@ import type { ModuleCommands } from "../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../node/cli/node_option.ts";
 import { usageFailure } from "../node/command/failure.ts";
 import { integerOf } from "../node/command/options.ts";
+import { hasEarlierDefaults } from "../node/config/genesis_revision.ts";
 import type { PlannableModule } from "../node/config/named_modules.ts";
 import { defaultParametersOf, type PlanTerms, planTermsOf } from "../node/config/plan_defaults.ts";
 import { readableFieldsOf } from "../node/config/plan_values.ts";
+import { withNewDefaults } from "../node/config/template_modules.ts";
 import { baseVersionOf } from "../types/modules/base_version.ts";
 import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../types/modules/revision.ts";
@@ -54,7 +56,8 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
     const hasGaps = planDefaults !== undefined && Object.values(draft as object).includes(null);
     if (hasGaps) terms ??= planTermsOf(answered(await rpcOf(choice).genesis(), choice).genesis);
     const filled = hasGaps && terms !== undefined ? withDefaults(draft as object, defaultParametersOf({ planDefaults }, terms)) : draft;
-    entries.push({ name: api.name, version, parameters: parametersAt(api, version, filled as object) });
+    const entry = { name: api.name, version, parameters: parametersAt(api, version, filled as object) };
+    entries.push(active === 0 && !hasEarlierDefaults(versionOf("revision")) ? withNewDefaults(entry, modules) : entry);
   }
   const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
   return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };

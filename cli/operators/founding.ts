@@ -10,8 +10,8 @@ import { withLatestVersions } from "../../node/config/template_modules.ts";
 import { createGenesis } from "../../node/operator/new_genesis.ts";
 import { requireRevision, venueGenesisOf } from "../../node/venue_file/genesis.ts";
 import { type Operator, readOperators, rolesOf } from "../../node/venue_file/operator_file.ts";
-import { readVenue } from "../../node/venue_file/read.ts";
-import type { Venue, VenueModuleEntry, VenueProgram } from "../../node/venue_file/venue.ts";
+import { readVenue, type VenueOptions } from "../../node/venue_file/read.ts";
+import type { Venue, VenueProgram } from "../../node/venue_file/venue.ts";
 import { InputError } from "../../types/assets/units.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -57,7 +57,7 @@ export async function assemble(files: readonly string[], options: FoundingOption
   const chosen = { ...finalityChoiceOf(options), ...earlierRevisionOf(existing), ...revisionChoiceOf(options) };
   const modules = await foundingModulesOf(chosen.revision, options.application);
   const operators = await readOperators(files);
-  const { venue, unheld } = await readVenueOf(operators, options.venue, modules);
+  const { venue, unheld } = await readVenueOf(operators, options.venue, { modules, revision: chosen.revision });
   checkValidators(operators, venue);
   checkRoles(operators, venue, unheld);
   checkPrograms(operators, venue);
@@ -93,7 +93,7 @@ export function earlierRevisionWarning({ genesis }: Founding, options: FoundingO
 }
 
 /** An account without a key gets a placeholder, so that one message can list all of them. */
-async function readVenueOf(operators: readonly Operator[], file: string, modules: readonly VenueModuleEntry[]) {
+async function readVenueOf(operators: readonly Operator[], file: string, chain: Pick<VenueOptions, "modules" | "revision">) {
   const roles = rolesOf(operators);
   const unheld: string[] = [];
   function accountOf(name: string, given: AccountId | undefined): AccountId {
@@ -103,7 +103,7 @@ async function readVenueOf(operators: readonly Operator[], file: string, modules
     unheld.push(name);
     return `${unheld.length}`.padStart(64, "f") as AccountId;
   }
-  return { venue: await readVenue(file, { modules, accountOf, warn }), unheld };
+  return { venue: await readVenue(file, { ...chain, accountOf, warn }), unheld };
 }
 
 function timeMsOf(operators: readonly Operator[]): number {

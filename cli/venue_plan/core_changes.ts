@@ -44,13 +44,15 @@ export async function compareBalances(venue: Venue, chain: RunningChain, assets:
   return differences;
 }
 
-async function compareBalance({ name, id, balances }: VenueAccount, own: VenueAsset, chain: RunningChain): Promise<Difference[]> {
+async function compareBalance(account: VenueAccount, own: VenueAsset, chain: RunningChain): Promise<Difference[]> {
+  const { name, id, balances, testnetBalances = [] } = account;
   const { asset, symbol, decimals, issuer } = own;
   const key = `accounts.${name}.balances.${symbol}`;
   const wanted = formatUnits(balances.find((each) => each.asset === asset)?.amount ?? 0n, decimals);
   // An account that has become the issuer may have begun with a balance (X331).
   if (id === issuer) return [];
   const first = chain.genesis.balances.find((each) => each.account === id && each.asset === asset);
+  if (testnetBalances.some((each) => each.asset === asset && each.amount === first?.amount)) return [];
   const why = 'it is the balance in the genesis; use "sealstone pay" for more';
   if (first !== undefined) return changedOf("", { [key]: [formatUnits(first.amount, decimals), wanted] }, fixed(why));
   if (wanted === "0") return [];

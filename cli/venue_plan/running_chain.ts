@@ -11,6 +11,7 @@ import { ALL_LISTED, type Listings } from "../../node/venue_file/review.ts";
 import type { Venue, VenueModuleEntry } from "../../node/venue_file/venue.ts";
 import { formatUnits, InputError } from "../../types/assets/units.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { revision } from "../../types/modules/revision.ts";
 import { type VenueState, venue as venueApi } from "../../types/venue/venue.ts";
 import { fetchModules } from "../module.ts";
 import { fetchPlanNames } from "../upgrade_check.ts";
@@ -51,7 +52,8 @@ export async function readVenueOf(file: string, { modules, chain, folder }: Read
     throw new InputError(`${name} is a new account; make its key with "sealstone account create", and ${byId}`);
   }
   const { assets } = await readVenue(file, { modules, accountOf, listings: ALL_LISTED });
-  return readVenue(file, { modules, accountOf, assetNumbers: assetNumbersOf(assets, chain), listings: await listingsOf(chain), warn });
+  const running = { revision: versionOf(chain, revision), assetNumbers: assetNumbersOf(assets, chain), listings: await listingsOf(chain) };
+  return readVenue(file, { modules, accountOf, ...running, warn });
 }
 
 async function listingsOf(chain: RunningChain): Promise<Listings> {

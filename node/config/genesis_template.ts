@@ -32,7 +32,7 @@ import { resolveVenue, templateAsset, templateBalances, templateMarkets, templat
 import { describeIssues, readLargeJsonFile, type Warn } from "./json_file.ts";
 import { type PlannableEntry, plannableOf } from "./named_modules.ts";
 import { NO_NAMES, namesOfGenesis } from "./plan_names.ts";
-import { latestAt, templateModules, withLatestVersions, withNamedModules } from "./template_modules.ts";
+import { latestAt, templateModules, withLatestVersions, withNamedModules, withNewDefaults } from "./template_modules.ts";
 import { hasNamedModules, withEncodedPlan } from "./template_plan.ts";
 
 const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
@@ -96,9 +96,10 @@ export async function readTemplate(
   const encoded = hasNamedModules(json) ? await withEncodedPlan(json, { path, entries: modules, names: namesWithoutPlan(json) }) : json;
   const parsed = parse(encoded);
   if (!parsed.success) throw failureOf(parsed.error);
-  const { modules: entries = [], ...resolved } = parsed.data;
+  const { modules: named = [], ...resolved } = parsed.data;
   const plain = isLatest ? withImpliedVersions(resolved, chosenVersionsOf(encoded), { modules, revision }) : resolved;
-  const plannable = entries.length === 0 ? [] : await plannableOf(modules);
+  const plannable = named.length === 0 ? [] : await plannableOf(modules);
+  const entries = hasEarlierDefaults(revision) ? named : named.map((entry) => withNewDefaults(entry, plannable));
   const { chain: template, mistakes } =
     entries.length === 0 ? { chain: plain, mistakes: [] } : withNamedModules(plain, { entries, modules: plannable, isLatest, revision });
   if (mistakes.length > 0) throw failureOf({ issues: mistakes.map((mistake) => ({ ...mistake, path: ["modules", ...mistake.path] })) });

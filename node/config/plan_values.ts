@@ -10,6 +10,8 @@ import { findNamed, type PlanNames } from "./plan_names.ts";
 export interface PlanForm<V = Values> {
   /** UP17: for a template that names no version, if that of release 0.4.0 would not work. */
   readonly templateVersion?: number;
+  /** UP17: for parameters that a template or the draft that activates the module leaves out, unless the revision has earlier defaults. */
+  readonly newDefaults?: Readonly<Record<string, unknown>>;
   readonly fields?: Readonly<Record<string, ReadableField>>;
   /** For parameters without a readable form that a draft leaves to the operators. */
   readonly examples?: Readonly<Record<string, unknown>>;

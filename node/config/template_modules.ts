@@ -6,6 +6,7 @@ import type { Genesis } from "../../types/genesis.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { baseVersionOf } from "../../types/modules/base_version.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
 import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
@@ -87,6 +88,16 @@ export function withNamedModules<C extends Chain>(
     ),
     mistakes,
   };
+}
+
+/** UP17: adds the module's `newDefaults`, as far as the entry's version has those parameters. */
+export function withNewDefaults<Entry extends NamedModule>(entry: Entry, modules: readonly PlannableModule[]): Entry {
+  const { api, planForm } = modules.findLast((each) => each.api.name === entry.name) ?? {};
+  const { parameters = {} } = entry;
+  if (api === undefined || planForm?.newDefaults === undefined || !isRecord(parameters)) return entry;
+  const { fields } = (api.earlier?.find(({ version }) => version === entry.version) ?? api).parameters;
+  const defaults = Object.entries(planForm.newDefaults).filter(([field]) => field in fields);
+  return { ...entry, parameters: { ...Object.fromEntries(defaults), ...parameters } };
 }
 
 /** The versions that came after release 0.5.0, each with the revision of its release. */

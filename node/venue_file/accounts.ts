@@ -18,9 +18,12 @@ type Declared = z.output<typeof CORE_SHAPE.accounts>;
 export const FUNDS_DEFAULT = 100;
 const SUPPLY_END = 2n ** 128n;
 
-export function createAccounts(declared: Declared, accountOf: AccountOf) {
+export function createAccounts(
+  declared: Declared,
+  { accountOf, isTestnet }: { readonly accountOf: AccountOf; readonly isTestnet?: boolean },
+) {
   const known = new Map<string, { readonly id: AccountId; readonly seedFile?: string; readonly funds?: bigint }>();
-  const listedBalances = new Map(declared.map(([name, { balances }]) => [name, balances]));
+  const entries = new Map(declared);
 
   function add(name: string, given: AccountId | undefined): AccountId {
     const id = accountOf(name, given);
@@ -44,24 +47,30 @@ export function createAccounts(declared: Declared, accountOf: AccountOf) {
 
   /** All accounts with their balances, once the sections have named theirs. */
   function list({ asset, feeAsset }: Pick<SectionScope, "asset" | "feeAsset">): readonly VenueAccount[] {
-    const supplies = new Map<number, bigint>();
-    return [...known].map(([name, { id, seedFile = `accounts/${name}.seed`, funds = parseUnits(FUNDS_DEFAULT, feeAsset.decimals) }]) => {
-      const listed = listedBalances.get(name);
-      const balances = listed?.map(({ decimal, symbol }, index) =>
-        at(["accounts", name, "balances", index], () => {
+    const supplies = new Map<string, bigint>();
+    function listedOf(name: string, id: AccountId, key: "balances" | "testnetBalances"): VenueAccount["balances"] | undefined {
+      const listed = entries.get(name)?.[key];
+      return listed?.map(({ decimal, symbol }, index) =>
+        at(["accounts", name, key, index], () => {
           const { asset: number, decimals, issuer } = asset(symbol);
           if (issuer === id) throw new InputError(`${name} issues ${symbol}, so it needs no balance in it`);
-          if (isModuleAccountId(issuer))
+          if (isModuleAccountId(issuer) && key === "balances")
             throw new InputError(`only deposits create ${symbol}, so nobody starts with any; delete this balance`);
           if (listed.findIndex((other) => other.symbol === symbol) < index) throw new InputError(`${symbol} is listed twice`);
           const amount = parseUnits(decimal, decimals);
-          const supply = (supplies.get(number) ?? 0n) + amount;
+          const supply = (supplies.get(symbol) ?? 0n) + amount;
           if (supply >= SUPPLY_END) throw new InputError(`all balances in ${symbol} must stay below 2^128 of its smallest units`);
-          supplies.set(number, supply);
+          supplies.set(symbol, supply);
           return { asset: number, amount };
         }),
-      ) ?? [{ asset: feeAsset.asset, amount: feeAsset.issuer === id || isModuleAccountId(feeAsset.issuer) ? 0n : funds }];
-      return { name, id, seedFile, balances: balances.filter(({ amount }) => amount > 0n) };
+      );
+    }
+    return [...known].map(([name, { id, seedFile = `accounts/${name}.seed`, funds = parseUnits(FUNDS_DEFAULT, feeAsset.decimals) }]) => {
+      const isUnfunded = feeAsset.issuer === id || isModuleAccountId(feeAsset.issuer);
+      const real = listedOf(name, id, "balances") ?? [{ asset: feeAsset.asset, amount: isUnfunded ? 0n : funds }];
+      const testnetBalances = listedOf(name, id, "testnetBalances");
+      const balances = (isTestnet === true ? (testnetBalances ?? real) : real).filter(({ amount }) => amount > 0n);
+      return { name, id, seedFile, balances, ...(testnetBalances && { testnetBalances }) };
     });
   }
   return { account, list };

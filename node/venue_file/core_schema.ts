@@ -27,6 +27,10 @@ const account = field.keys({
     .list(field.money, { min: 0, max: GENESIS_ASSETS_MAX })
     .optional()
     .describe("What it starts with, such as [1000 USD, 2 ETH]. By default 100 of the fee asset, for its fees."),
+  testnetBalances: field
+    .list(field.money, { min: 0, max: GENESIS_ASSETS_MAX })
+    .optional()
+    .describe("What it starts with on a testnet, in place of `balances`. A real network ignores them."),
 });
 
 const chain = field.keys({

@@ -34,11 +34,11 @@ assets:
   ETH: { decimals: 18 }
 
 # "network init" makes a key for each account, unless you give the id of an existing one, as in
-# "alice: { id: ... }". One without balances starts with 100 USD for its fees. These balances are
-# new money, so back them or delete them before you let customers in.
+# "alice: { id: ... }". One without balances starts with 100 USD for its fees. Only a testnet
+# gets the money below. On a real network it would be new money that nothing backs.
 accounts:
-  maker: { balances: [100000 USD, 10 ETH] }
-  taker: { balances: [100000 USD] }
+  maker: { testnetBalances: [100000 USD, 10 ETH] }
+  taker: { testnetBalances: [100000 USD] }
   signer-1: {}
   signer-2: {}
   signer-3: {}

@@ -32,6 +32,7 @@ export const LATER_CHANGES: readonly LaterChange[] = [
   atOnce("", "validators", "Their operators [register or leave](../operate/validators.md), from the next epoch on. It needs `members`."),
   atOnce("", "hosts", "The operator [moves its node](../operate/validators.md#replace-a-machine-or-rotate-a-key)."),
   atOnce("site", "nodes name colour darkColour", "Write and publish [the site](../venue/site.md) again."),
+  atOnce("accounts.*", "testnetBalances", "Only a new testnet reads them."),
   atOnce("spot.markets.*", "mockPrice", MOCK),
   atOnce("feeds.prices.*", "mockPrice", MOCK),
   atOnce("feeds.prices.*.sources.*", "pair http webSocket subscribe ping heartbeat headers csv path times", FILES),
@@ -113,7 +114,11 @@ export const LATER_CHANGES: readonly LaterChange[] = [
 
   never("", "name", "It is hashed into the chain id, which every signature names."),
   never("assets.*", "decimals", "Every balance and every signed amount counts in them."),
-  never("", "accounts.*.balances feeds.reporterFunds", "They say what an account began with. Use `sealstone pay` for more."),
+  never(
+    "",
+    "accounts.*.balances feeds.reporterFunds",
+    "They say what an account began with. Use `sealstone pay` for more.",
+  ),
   never("chain", "feeAsset", "Nonces, deposits and bonds belong to accounts in this asset."),
   never("chain", "accountDeposit assetDeposit", "A refund is this amount, since records do not store what was paid."),
   never("chain", "feeBurn sealing heartbeat", "Nodes and clients read them from the genesis, which no plan changes."),

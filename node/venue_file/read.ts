@@ -11,6 +11,7 @@ import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { meantHint } from "../../types/near.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { DEFAULT_PARAMETERS } from "../config/genesis_file.ts";
+import { hasEarlierDefaults } from "../config/genesis_revision.ts";
 import { symbolListOf } from "../config/genesis_venue.ts";
 import { type AccountOf, createAccounts } from "./accounts.ts";
 import { resolveByName } from "./by_name.ts";
@@ -37,6 +38,12 @@ export interface VenueOptions {
   readonly assetNumbers?: ReadonlyMap<string, number>;
   /** Given if the chain runs already. */
   readonly listings?: Listings;
+  /** Of the new or the running chain, which decides some defaults (UP17). Left out: the latest. */
+  readonly revision?: number | undefined;
+  /** VF5: the accounts get their `testnetBalances`, and the file's hosts are not used. */
+  readonly isTestnet?: boolean;
+  /** The validators' hosts, where an option overrides those of the file. */
+  readonly hosts?: readonly string[] | undefined;
   readonly warn?: (text: string) => void;
 }
 
@@ -68,7 +75,7 @@ export async function parseVenue(text: string, options: VenueOptions & { readonl
 function resolve(given: Given, known: readonly KnownModule[], options: VenueOptions): Omit<Venue, "text"> {
   const { name, hosts, validators = hosts.length || VALIDATORS_DEFAULT } = given;
   if (validators < hosts.length) refuse(["validators"], `leaves some of the ${hosts.length} hosts without one`);
-  const accounts = createAccounts(given.accounts, options.accountOf);
+  const accounts = createAccounts(given.accounts, options);
   let lastNumber = Math.max(0, ...(options.assetNumbers?.values() ?? []));
   const active = activeOf(given, known);
   const issuers = moduleIssuersOf(given, active);
@@ -87,6 +94,8 @@ function resolve(given: Given, known: readonly KnownModule[], options: VenueOpti
   const modules: VenueModule[] = [];
   const scope: SectionScope = {
     isRunning,
+    hasEarlierDefaults: hasEarlierDefaults(options.revision),
+    hasHosts: options.isTestnet !== true && (options.hosts ?? hosts).length > 0,
     parameters,
     assets,
     feeAsset,

@@ -37,6 +37,8 @@ export interface VenueAccount {
   readonly seedFile: string;
   /** In smallest units. */
   readonly balances: readonly { readonly asset: number; readonly amount: bigint }[];
+  /** VF5: they are its `balances` if the file is read for a testnet. */
+  readonly testnetBalances?: VenueAccount["balances"];
 }
 
 export interface VenueModule extends Omit<SectionResult, "parameters"> {
@@ -141,6 +143,10 @@ export interface ImpliedAccount {
 export interface SectionScope {
   /** VF22: the file is read for a running chain, and gives no genesis. */
   readonly isRunning: boolean;
+  /** UP17: the chain's revision is one whose release had other defaults. */
+  readonly hasEarlierDefaults: boolean;
+  /** The validators run on named hosts. */
+  readonly hasHosts: boolean;
   readonly parameters: ChainParameters;
   readonly assets: readonly VenueAsset[];
   readonly feeAsset: VenueAsset;

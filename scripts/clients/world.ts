@@ -216,7 +216,7 @@ function venueFileOf(
   const accounts = [...bots, ...bots.flatMap(keysOf), "maker", "taker"];
   const spot = `spot: { markets: { ${forEach((base) => `${base}/USD: { tick: ${ticks[base]}, lot: 0.0001 }`)} } }`;
   const perpetuals = `feeds: { sourcesMin: 1, prices: { ${forEach((base) => `${base}/USD: { decimals: 1, sources: { kraken: ${base}/USD } }`, feeds)} } }
-perpetuals: { contracts: { ${forEach((base) => `${base}/USD: { tick: ${ticks[base]}, lot: 0.0001, initialMargin: 10% }`)} } }`;
+perpetuals: { margin: portfolio, contracts: { ${forEach((base) => `${base}/USD: { tick: ${ticks[base]}, lot: 0.0001, initialMargin: 10% }`)} } }`;
   return `validators: ${validators}
 assets: { USD: { decimals: 6 }, ${forEach((base) => `${base}: { decimals: 6 }`)} }
 accounts: { ${accounts.map((name) => `${name}: { balances: [9000000 USD, ${forEach((base) => `100 ${base}`)}] }`).join(", ")} }

@@ -95,6 +95,7 @@ ${each("modules.revision", { recordDeposit: "0.00007 USD", recordsMax: 7_000_000
   "at once": `
 hosts: [127.0.0.1]
 ${each("site", { nodes: "[https://rpc.example]", name: "Other", colour: '"#0b7a75"', darkColour: '"#7a0b75"' })}
+accounts.one.testnetBalances: [5 USD]
 spot.markets.ETH/USD.mockPrice: 3000
 feeds.prices.BTC/USD.mockPrice: 60000
 feeds.sourcesMin: 2

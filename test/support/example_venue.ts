@@ -39,7 +39,7 @@ export async function openExampleVenue({ people, modules = [], edit = (text) => 
   const text = (await exampleVenue("venue", MODULES))
     .replace("\naccounts:\n", `$&${accounts}`)
     .replace("\nmodules:\n", `$&${modules.map((name) => `  ${name}: {}\n`).join("")}`);
-  const chain = withLatestVersions(venueGenesisOf(await venueOf(edit(text)), []), MODULES, revision);
+  const chain = withLatestVersions(venueGenesisOf(await venueOf(edit(text), { revision, isTestnet: true }), []), MODULES, revision);
   const identity = { name: "venue", application: "ledger", timeMs: START_MS, epoch: 0, validators: [VALIDATOR] };
   const genesis = withRevision({ ...chain, ...identity }, revision);
   const isUsed = ({ api }) => api.legacy !== undefined || genesis.plan.modules.some(({ id }) => id === api.id);

@@ -45,7 +45,7 @@ function accountOf(name: string): FundedAccount {
 
 /** Throws CommandFailure. */
 export async function readTestnetVenue(file: string, modules: readonly TestnetModule[], revision?: number): Promise<TestnetVenue> {
-  const venue = await readVenue(file, { modules, accountOf: (name) => accountOf(name).account });
+  const venue = await readVenue(file, { modules, revision, isTestnet: true, accountOf: (name) => accountOf(name).account });
   requireRevision(venue, revision);
   const { feeAsset } = venue.parameters;
   const parts: Part[] = [];

@@ -62,7 +62,9 @@ const schema = field
     watcherHosts: field
       .list(field.text, { min: 0, max: WITNESSES_MAX })
       .prefault([])
-      .describe("A host for each watcher and its full node. Without them, watchers share the witnesses' hosts."),
+      .describe(
+        "A host for each watcher and its full node. A new network with hosts needs them, so that no break-in takes a witness and all watchers.",
+      ),
   })
   .describe("Deposits from an EVM chain, and withdrawals to it.");
 
@@ -70,7 +72,7 @@ export const section = defineSection({
   key: "custody",
   schema,
   example: `# Real dollars: a contract on an EVM chain holds a token such as USDC, and only deposits create USD.
-# Deploy it with "sealstone custody deploy", and delete all balances in USD above.
+# Deploy it with "sealstone custody deploy".
 # custody:
 #   evmChainId: 1
 #   contract: 0x...
@@ -108,6 +110,12 @@ export const section = defineSection({
       refuse(["withdrawalFeeMax"], "needs etherPrice, by which the witnesses price gas");
     const { relayers, watcherHosts, watchers = watcherHosts.length || WATCHERS_DEFAULT } = given;
     if (watchers < watcherHosts.length) refuse(["watchers"], `leaves some of the ${watcherHosts.length} watcherHosts without one`);
+    const isShared = watchers > 0 && watcherHosts.length === 0;
+    if (isShared && scope.hasHosts && !scope.isRunning && !scope.hasEarlierDefaults)
+      refuse(
+        ["watcherHosts"],
+        "is required with hosts, or one break-in takes a witness and its watcher; name a host that runs no validator",
+      );
     if (watcherHosts.length < independentWitnesses.length)
       refuse(["independentWitnesses"], `each runs on one of watcherHosts, but that lists only ${watcherHosts.length}`);
     const programs = programsOf(details, { hosted: witnesses.length, relayers, watchers, watcherHosts, price: given.etherPrice });
@@ -116,7 +124,7 @@ export const section = defineSection({
     const steps = [
       `Each witness, relayer and watcher has the empty files ${KEY_FILE} and ${URL_FILE}, and cannot start before you fill them: with its EVM key, and with the URL of its own EVM node. Relayers and watchers need ether.`,
       `Put the URL of a second, independent EVM provider into each witness's ${SECOND_URL_FILE}. It then reports only what both show.`,
-      ...(watchers > 0 && watcherHosts.length === 0 ? [SHARED_HOSTS] : []),
+      ...(isShared ? [SHARED_HOSTS] : []),
       ...(given.token === undefined ? ["Set custody.token, so that the chain refuses a withdrawal to the token's own address."] : []),
       ...(asset === scope.feeAsset ? [fundingStepOf(asset.symbol)] : []),
     ];

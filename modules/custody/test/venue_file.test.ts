@@ -10,6 +10,7 @@ import { describeNetwork } from "../../../cli/network_text.ts";
 import { plannedVersionOf } from "../../../cli/upgrade_draft.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { readTemplate } from "../../../node/config/genesis_template.ts";
+import { ALL_LISTED } from "../../../node/venue_file/review.ts";
 import { idOf, ledgerOf, venueOf } from "../../../test/node/venue_file/support.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { MODULES } from "../../index.ts";
@@ -78,7 +79,8 @@ t.test("VF2, VF6: a mistake names its key", async (t) => {
 
 t.test("TN13: the exports run a witness beside each validator, a relayer and watchers, each with its own files", async (t) => {
   const text = `hosts: [203.0.113.1, 203.0.113.2]\n${sectionOf()}`;
-  const compose = await init("venue", text, { deploy: "compose" });
+  // CU84: later revisions need hosts for the watchers.
+  const compose = await init("venue", text, { deploy: "compose", revision: "4" });
   const servicesOn = (host) => parse(compose.read(`${host}/compose.yaml`)).services;
   t.same(Object.keys(servicesOn("203.0.113.1")), ["v0", "witness-1", "relayer-1", "watcher-1"]);
   const { "witness-2": witness, "watcher-2": watcher } = servicesOn("203.0.113.2");
@@ -95,13 +97,13 @@ t.test("TN13: the exports run a witness beside each validator, a relayer and wat
   t.same([witness.image, compose.read("203.0.113.2/witness-2/evm.key")], ["sealstone:viem", ""]);
   t.same(witness.ports, ["127.0.0.1:9402:9402"]);
 
-  const systemd = await init("venue", text, { deploy: "systemd" });
+  const systemd = await init("venue", text, { deploy: "systemd", revision: "4" });
   const unit = systemd.read("203.0.113.1/sealstone-relayer-1.service");
   t.match(unit, /custody relay .*\nLoadCredential=evm.key:\/etc\/sealstone\/relayer-1\/evm.key\nLoadCredential=evm.url:/);
   t.notMatch(unit, "seed");
   t.match(unit, "--metrics 127.0.0.1:9421 ");
 
-  const kubernetes = await init("venue", text, { deploy: "k8s" });
+  const kubernetes = await init("venue", text, { deploy: "k8s", revision: "4" });
   const [secret, { spec }] = parseAllDocuments(kubernetes.read("witness-1.yaml")).map((each) => each.toJS());
   t.same(Object.keys(secret.stringData).sort(), ["account.seed", "evm.key", "evm.url", "evm2.url"]);
   t.match(spec.template.spec.containers, [{ ports: [{ name: "metrics", containerPort: 9401 }] }]);
@@ -116,6 +118,14 @@ t.test("TN13: the exports run a witness beside each validator, a relayer and wat
   ])
     t.match(advice, part);
   t.notMatch(advice, /issuer|relayer-1\/ITS_OWNERS_KEY/);
+});
+
+t.test("CU84: a new network whose validators have hosts needs hosts for its watchers", async (t) => {
+  const text = `hosts: [a.example, b.example]\n${sectionOf()}`;
+  const refusal = /custody\.watcherHosts: is required with hosts/;
+  await t.rejects(init("venue", text), refusal);
+  await t.rejects(init("venue", sectionOf(), { hosts: "a.example,b.example", validators: "2" }), refusal);
+  for (const more of [{ revision: 4 }, { isTestnet: true }, { listings: ALL_LISTED }]) await t.resolves(venueOf(text, more));
 });
 
 t.test("CU84: a watcher with a host of its own gets a full node there, and shares no machine with a witness", async (t) => {

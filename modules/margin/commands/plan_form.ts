@@ -34,6 +34,7 @@ export const planForm: PlanForm<Values<typeof margin.parameters.fields>> = {
       format: bounds.formatContractList,
     }),
   },
+  newDefaults: { margin: "segregated" },
   warningOf: portfolioWarningOf,
   check({ contracts, takerPpm, makerPpm, rebatePpm }, names) {
     const [, symbol] = /(?:^|,)[^:,]+:(\d*[A-Za-z]\w*):/.exec(contracts) ?? [];

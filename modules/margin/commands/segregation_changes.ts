@@ -17,6 +17,7 @@ const NO_LAST_DAY = 'write "lastDay" under "perpetuals", as in "lastDay: 2027-06
 const MOVED_DAY = "From then on, old expiries are settled early, and the positions of debtors are closed.";
 
 export async function compareMargin(chain: changes.RunningChain, wanted: PerpetualsDetails): Promise<readonly changes.Difference[]> {
+  if (!wanted.isMarginNamed) return [];
   const { segregation, timeMs = 0 } = succeeded(await chain.client.use(margin).margin.contracts({})).value ?? {};
   const { lastDayMs } = wanted;
   if (wanted.margin === "portfolio")

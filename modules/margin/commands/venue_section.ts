@@ -25,6 +25,8 @@ export interface PerpetualsDetails {
   /** In a genesis their markets' numbers follow those of the spot markets, in this order. */
   readonly contracts: readonly bounds.ParsedContract[];
   readonly margin: MarginKind;
+  /** False: `margin` is the default for a chain that gets perpetuals now, and one that has them keeps its kind. */
+  readonly isMarginNamed: boolean;
   /** X425: for the switch of a running venue. */
   readonly lastDayMs: number | undefined;
   /** By feed, the prices of contracts that are to be delisted. They are not among `contracts`. */
@@ -76,9 +78,9 @@ const feeTier = field.keys({
 const schema = field
   .keys({
     margin: marginKind
-      .prefault("portfolio")
+      .optional()
       .describe(
-        "With segregated, an account holds perpetuals, or futures and options, or collateral. With portfolio it may mix them, which is experimental.",
+        "With segregated, an account holds perpetuals, or futures and options, or collateral. With portfolio it may mix them, which is experimental. By default a new chain gets segregated, and a running one keeps its kind.",
       ),
     lastDay: day
       .optional()
@@ -132,7 +134,7 @@ perpetuals:
   resolve(given, scope) {
     const { takerFee, makerFee } = given;
     if (-makerFee > takerFee) refuse(["makerFee"], "the taker fee must cover the rebate");
-    if (given.lastDay !== undefined && given.margin === "portfolio") refuse(["lastDay"], 'needs "margin: segregated" beside it');
+    if (given.lastDay !== undefined && given.margin !== "segregated") refuse(["lastDay"], 'needs "margin: segregated" beside it');
     const fees = { takerPpm: takerFee, makerPpm: Math.max(0, makerFee), rebatePpm: Math.max(0, -makerFee) };
     const capGrains = new Map<number, bigint>();
     const settlements = new Map(
@@ -161,17 +163,19 @@ perpetuals:
     );
     at(["contracts"], () => bounds.parseContractList(whole));
     const defaultLots = kept.flatMap(([feed, { lot }]) => (lot === undefined ? feed : []));
-    const details: PerpetualsDetails = { contracts, margin: given.margin, lastDayMs: given.lastDay, settlements, defaultLots, fees, tiers };
+    const kind = given.margin ?? (scope.hasEarlierDefaults ? "portfolio" : "segregated");
+    const choice = { margin: kind, isMarginNamed: given.margin !== undefined, lastDayMs: given.lastDay };
+    const details: PerpetualsDetails = { contracts, ...choice, settlements, defaultLots, fees, tiers };
     const priceSteps = kept.map(([feed, { tick }], index) => ({
       ...priceStepOf(feed, tick, scope),
       initialPpm: contracts[index]?.initialPpm,
     }));
     const message = portfolioWarningOf(
-      given,
+      choice,
       scope.apis.map(({ name }) => name),
     );
     const warnings = message === undefined || scope.isRunning ? [] : [{ path: ["margin"], message }];
-    const { parameters } = plannedModuleOf(margin, { contracts: list, ...fees, margin: given.margin });
+    const { parameters } = plannedModuleOf(margin, { contracts: list, ...fees, margin: kind });
     return { details, priceSteps, warnings, parameters, needs: needsOf(details) };
   },
 });

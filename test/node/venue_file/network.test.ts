@@ -58,6 +58,8 @@ t.test("the file of init --venue gives a network with all its modules, keys and 
     genesis.balances.find(({ account }) => account === names.get("reporter-4")),
     { amount: 1_000_000_000n },
   );
+  const funds = genesis.balances.flatMap(({ account, amount }) => (account === names.get("maker") ? amount : []));
+  t.strictSame(funds, [100_000_000n], "VF5: the example's money is for testnets only");
   t.match(await readReporterFiles({ file: path("reporter-4", "sources.json") }, {}), { symbols: ["BTC/USD"], rates: ["USDT/USD"] });
   t.match(
     describeNetwork(network, { directory: "net" }),
@@ -157,6 +159,9 @@ t.test("UP8: a template's modules are active from genesis", async (t) => {
   const { genesis } = await fromModules([marginWith({}), VENUE, ORACLES, { name: "members" }]);
   t.same(namesIn(genesis), ["markets", "symbols", "venue", "oracles", "margin", "revision"]);
   t.match(genesis.members, { seatsMax: 32 });
+  const { api } = MODULES.find((module) => module.api.name === "margin");
+  const { parameters } = genesis.plan.modules.find(({ id }) => id === api.id);
+  t.equal(api.parameters.decode(parameters, 0).margin, "segregated", "UP17: the kind that a venue file gets too");
 });
 
 t.test("UP8: a template's modules that cannot start are refused with the cause, before a file is written", async (t) => {

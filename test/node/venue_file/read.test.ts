@@ -37,6 +37,8 @@ t.test("the example gives its contract, keys and reporters' file", async (t) => 
     guardian: idOf("guardian"),
     delayMs: 172_800_000,
   });
+  const takerOf = ({ accounts }) => accounts.find(({ name }) => name === "taker").balances.map(({ amount }) => amount);
+  t.same([takerOf(venue), takerOf(await venueOf(EXAMPLE, { isTestnet: true }))], [[100_000_000n], [100_000_000_000n]], "VF5");
   const programs = venue.modules.flatMap((module) => module.programs ?? []);
   t.same(
     programs.map(({ account }) => account),

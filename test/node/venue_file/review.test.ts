@@ -71,15 +71,26 @@ t.test("VF21: the reference is not generated while a field has no entry", async 
 t.test("X464: founding with portfolio margin and options or lending warns, and nothing else does", async (t) => {
   for (const name of ["options", "lending"]) {
     const modules = `modules: { ${name}: {} }`;
+    t.equal(await warningsOf(modules), "");
     t.match(
-      await warningsOf(modules),
+      await warningsOf(`${modules}\nperpetuals: { margin: portfolio }`),
       /perpetuals\.margin: portfolio margin is experimental.*a quarter of the fund.*one minute can take 43\.75%/,
     );
     t.equal(await warningsOf(`${modules}\nperpetuals: { margin: Segregated }`), "");
-    t.equal(await warningsOf(modules, { listings: ALL_LISTED }), "", "the chain runs already");
+    t.equal(await warningsOf(modules, { listings: ALL_LISTED, revision: 4 }), "", "the chain runs already");
   }
   t.equal(await warningsOf("perpetuals: {}"), "");
   await t.rejects(venueOf("perpetuals: { lastDay: 2027-06-30 }"), /needs "margin: segregated"/);
   await t.rejects(venueOf("perpetuals: { margin: segregated, lastDay: 2027-02-30 }"), /must be a day such as/);
   await t.rejects(venueOf("perpetuals: { margin: isolated }"), /must be segregated or portfolio/);
+});
+
+t.test("VF4, UP17: a new chain gets segregated margin, and one of an earlier revision what its release gave it", async (t) => {
+  async function kindOf(text, more) {
+    const { api, planned } = (await venueOf(text, more)).modules.find((module) => module.api.name === "margin");
+    return api.parameters.decode(planned.parameters, 0).margin;
+  }
+  for (const text of ["perpetuals: {}", "modules: { lending: {} }"])
+    t.strictSame([await kindOf(text), await kindOf(text, { revision: 4 })], ["segregated", "portfolio"]);
+  t.equal(await kindOf("perpetuals: { margin: portfolio }"), "portfolio");
 });

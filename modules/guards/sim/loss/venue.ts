@@ -71,7 +71,7 @@ export async function openVenue(revision: number, entries: Entries): Promise<Ven
     .replace("minimumOrders: [10 USD", "$&, 0.0002 BTC");
   // Segregated margin came with revision 3.
   const file = revision < 3 ? text.replace("  margin: segregated\n", "") : text;
-  const parsed = await parseVenue(file, { modules: entries, file: "venue.yaml", accountOf: idOf });
+  const parsed = await parseVenue(file, { modules: entries, file: "venue.yaml", accountOf: idOf, revision, isTestnet: true });
   const chain = withLatestVersions(venueGenesisOf(parsed, []), entries, revision);
   const start = { timeMs: TimestampMs.of(START_MS), epoch: Epoch.of(0), validators: [VALIDATOR] };
   return new Venue(withRevision({ ...chain, ...start, name: "venue", application: "ledger" }, revision), await loadStates(entries));
