@@ -114,11 +114,7 @@ export const LATER_CHANGES: readonly LaterChange[] = [
 
   never("", "name", "It is hashed into the chain id, which every signature names."),
   never("assets.*", "decimals", "Every balance and every signed amount counts in them."),
-  never(
-    "",
-    "accounts.*.balances feeds.reporterFunds",
-    "They say what an account began with. Use `sealstone pay` for more.",
-  ),
+  never("", "accounts.*.balances feeds.reporterFunds", "They say what an account began with. Use `sealstone pay` for more."),
   never("chain", "feeAsset", "Nonces, deposits and bonds belong to accounts in this asset."),
   never("chain", "accountDeposit assetDeposit", "A refund is this amount, since records do not store what was paid."),
   never("chain", "feeBurn sealing heartbeat", "Nodes and clients read them from the genesis, which no plan changes."),

@@ -184,7 +184,8 @@ t.test("UP17: with the revision of release 0.5.0, a venue file and a template ge
   for (const [source, revision, version] of [
     [{ venue: fileOf(readFileSync(venue, "utf8").replace("margin: segregated", "")) }, "2", 2],
     [{ venue }, "3", 3],
-    [{ venue }, undefined, 4],
+    [{ venue }, "4", 4],
+    [{ venue }, undefined, MODULES.find(({ api }) => api.name === "margin").api.version],
     [{ template }, "2", 2],
   ]) {
     const { genesis } = await init({ ...source, revision, validators: "1" });
