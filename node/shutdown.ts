@@ -36,6 +36,8 @@ export interface Shutdown {
   halt(): Promise<void>;
 }
 
+const WAITS_FOR_SPACE = "the disk or a quota is full: free space, and this node goes on by itself";
+
 export function createShutdown(parts: {
   readonly log: Logger;
   /** Parts that are started later are added to this list. */
@@ -56,7 +58,9 @@ export function createShutdown(parts: {
       const reason = messageOf(error);
       const full = fullDiskOf(error);
       const waitsForSpaceOf = full?.isWorthWaiting === true ? (full.path ?? dataDirectory) : undefined;
-      log.fatal({ err: error }, "halted");
+      // The error's own advice is for a node that ends.
+      if (waitsForSpaceOf === undefined) log.fatal({ err: error }, "halted");
+      else log.fatal({ reason: `${messageOf(firstCauseOf(error))}; ${WAITS_FOR_SPACE}`, path: waitsForSpaceOf }, "halted");
       void runCleanups(cleanups, log).then(() =>
         ended.resolve({ exitCode: exitCodeOf(error), reason, waitsForSpaceOf, startsAgain: false }),
       );
@@ -108,3 +112,6 @@ async function withDeadline(work: Promise<void>, deadlineMs: number): Promise<vo
     clearTimeout(timer);
   }
 }
+
+const firstCauseOf = (error: unknown): unknown =>
+  error instanceof Error && error.cause instanceof Error ? firstCauseOf(error.cause) : error;

@@ -46,7 +46,7 @@ export function storeFormatError(format: { readonly found: number; readonly read
 
 const DISK_ERRORS_PAGE = '"Disk errors" in the manual has the steps';
 
-/** The error for a failed write. `what` is a sentence that describes the write. */
+/** The error for a failed write. `what` is a sentence that describes the write. Only the node knows whether it needs a restart. */
 export function writeError(what: string, cause: unknown): StoreError {
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "unknown";
   const full = fullDiskOf(cause);
@@ -58,7 +58,7 @@ export function writeError(what: string, cause: unknown): StoreError {
   const reason = cause instanceof Error ? cause.message : String(cause);
   return new StoreError({
     code: "writeFailed",
-    message: `${what} The system said: ${reason} (${code})${file}. It is the operator's move: ${advice}, then restart the node; it goes on from the last acknowledged save.`,
+    message: `${what} The system said: ${reason} (${code})${file}. It is the operator's move: ${advice}. Every acknowledged save is kept.`,
     cause,
   });
 }

@@ -182,6 +182,7 @@ class FileStore implements Store {
     const parts = { ...this.#parts, index: this.#index };
     const [snapshotHeight] = this.#snapshots.heights;
     if (this.#pruning !== undefined || snapshotHeight === undefined || historyBytes(parts) <= bytesMax) return undefined;
+    if (!this.#snapshots.canServeStateSync) return undefined;
     const last = Height.of(Math.max(0, snapshotHeight - this.#limits.stateSyncBlocks + 1));
     const beginning = nextBeginning(parts, last);
     if (beginning === undefined) return undefined;

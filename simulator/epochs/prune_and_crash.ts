@@ -14,13 +14,14 @@ import { beginEpochScenario, type EpochScenarioResult, type EpochScenarioRun } f
 import type { EpochScenario } from "./scenario.ts";
 
 const VALIDATORS = 4;
+const SNAPSHOT_BLOCKS = 8;
 const SCENARIO: EpochScenario = {
   name: "prune-and-crash",
   about: "Validators prune, and are killed or lose power at every write of a step; each starts again and catches up.",
   seats: VALIDATORS,
   nodes: VALIDATORS + 1,
   epochs: 2,
-  snapshotBlocks: 8,
+  snapshotBlocks: SNAPSHOT_BLOCKS,
   withinMs: 120_000,
   play: ({ after, join }) => after(300, () => join(VALIDATORS)),
 };
@@ -35,6 +36,7 @@ const LIMITS: Partial<StoreLimits> = {
   journalBytesMax: 32_000,
   // Exactly what a restart reads again, on a chain without sealed transactions.
   stateSyncBlocks: SCHEDULE_WINDOW_BLOCKS,
+  commonHeightsApart: SNAPSHOT_BLOCKS,
   commonSnapshotsKept: 1,
 };
 const LOGS = ["blocks", "finality", "operations"] as const;

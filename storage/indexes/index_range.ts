@@ -7,7 +7,7 @@ import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { assert } from "../../types/assert.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { BlockHash, Height, TransactionHash } from "../../types/ids.ts";
-import { StoreError } from "../errors.ts";
+import { writeError } from "../errors.ts";
 import { withDiskCause } from "../files/full_disk.ts";
 import type { TransactionLocation } from "../interface.ts";
 import type { StoreLimits } from "../limits.ts";
@@ -17,6 +17,7 @@ import type { FrameLocation } from "../logs/segmented_log.ts";
 import type { IndexDatabase, IndexMarks, IndexRow } from "./index_database.ts";
 import type { PageFilters } from "./page_filters.ts";
 import { PendingRun } from "./pending_run.ts";
+import { isSqliteCorrupt } from "./sqlite.ts";
 
 export class IndexRange {
   readonly #database: IndexDatabase;
@@ -121,10 +122,8 @@ export class IndexRange {
   /** I9: throws StoreError "writeFailed" once a write has failed. Lookups go on, since unwritten entries stay in memory. */
   checkHealth(): void {
     if (this.#failure === undefined) return;
-    const message =
-      `The index (index.sqlite) could not be written (${this.#failure instanceof Error ? this.#failure.message : this.#failure}). ` +
-      "It is the operator's move: check the disk and its free space, and remove the file if it is damaged. A start completes the index from the logs.";
-    throw new StoreError({ code: "writeFailed", message, cause: this.#failure });
+    const remedy = isSqliteCorrupt(this.#failure) ? " It is damaged: remove it, and a start completes it from the logs." : "";
+    throw writeError(`The index (index.sqlite) could not be written.${remedy}`, this.#failure);
   }
 
   /** After a restart, transactions that are already in a run are added again, and must be skipped. */

@@ -190,6 +190,11 @@ export class Snapshots implements StoredSnapshots {
     return this.#storedHeights.filter((height) => !this.#unreadable.has(height));
   }
 
+  /** E33: without such a snapshot, a peer that is behind has nothing but the blocks. */
+  get canServeStateSync(): boolean {
+    return this.heights.some((height) => isCommon(height, this.#limits.commonHeightsApart) && this.at(height) !== undefined);
+  }
+
   at(height: Height): StoredSnapshot | undefined {
     const manifest = this.#unreadable.has(height) ? undefined : this.#manifestAt(height);
     return manifest?.version === MANIFEST_VERSION ? manifest : undefined;

@@ -75,6 +75,8 @@ const LIMITS = {
   framesPerLazySync: 5,
   journaledBlockBytesMax: 800,
   stateSyncBlocks: 1,
+  commonHeightsApart: 1,
+  commonSnapshotsKept: 1,
   snapshotsKept: 1,
 };
 

@@ -160,6 +160,8 @@ const PRUNED_LIMITS = {
   blockSegmentBytesMax: 2_500,
   operationSegmentBytesMax: 700,
   stateSyncBlocks: 2,
+  commonHeightsApart: 1,
+  commonSnapshotsKept: 1,
   snapshotsKept: 1,
 };
 

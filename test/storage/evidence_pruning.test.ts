@@ -13,7 +13,13 @@ import { blockOf, EMPTY, evidenceOf, IDENTITY, noFcProofOf, scriptedSaves, snaps
 
 const HEIGHTS = 6;
 const NOW_MS = blockOf(HEIGHTS).header.timeMs;
-const LIMITS = { evidenceSegmentBytesMax: 600, blockSegmentBytesMax: 1_600, journalBytesMax: 2_500, stateSyncBlocks: 1 };
+const LIMITS = {
+  evidenceSegmentBytesMax: 600,
+  blockSegmentBytesMax: 1_600,
+  journalBytesMax: 2_500,
+  stateSyncBlocks: 1,
+  commonHeightsApart: 1,
+};
 const SAVES = scriptedSaves(HEIGHTS).map((save) => ({ ...save, evidence: [] }));
 
 function evidenceIn(epoch: number, number: number): Evidence {

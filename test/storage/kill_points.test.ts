@@ -33,6 +33,8 @@ const LIMITS = {
   /** Some blocks are larger. */
   journaledBlockBytesMax: 800,
   stateSyncBlocks: 1,
+  commonHeightsApart: 1,
+  commonSnapshotsKept: 1,
   snapshotsKept: 1,
 };
 const SAVES = scriptedSaves(HEIGHTS);

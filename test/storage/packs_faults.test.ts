@@ -162,7 +162,11 @@ for (const where of WHERES) {
   t.test(`E35: openFileStore: a ${where} of every snapshot cannot be read, a pruned store refuses and keeps them`, async (t) => {
     for (const isPruned of [true, false]) {
       const files = new FaultyDisk().files();
-      const options = { directory: "/data", identity: IDENTITY, limits: { ...LIMITS, blockSegmentBytesMax: 3_000, stateSyncBlocks: 2 } };
+      const options = {
+        directory: "/data",
+        identity: IDENTITY,
+        limits: { ...LIMITS, blockSegmentBytesMax: 3_000, stateSyncBlocks: 2, commonHeightsApart: 12 },
+      };
       const store = await openFileStore({ ...options, files });
       for (const save of scriptedSaves(12)) await store.save(save);
       for (const height of [10, 12]) await store.saveSnapshot(stateAt(height));

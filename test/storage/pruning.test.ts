@@ -28,6 +28,8 @@ const LIMITS: Partial<StoreLimits> = {
   blockSegmentBytesMax: 6_000,
   operationSegmentBytesMax: 2_000,
   stateSyncBlocks: 5,
+  commonHeightsApart: 1,
+  commonSnapshotsKept: 1,
   snapshotsKept: 2,
   indexRunHeights: 3,
   // Every range of the index ends as soon as it may.
@@ -88,6 +90,18 @@ t.test("E33, E34: prune: one segment of blocks at a time and what lies below it,
   );
   t.ok(mayBe.includes(false), "and some of the rest");
   await indexed.close();
+});
+
+t.test("E33: prune: nothing while no snapshot serves state sync", async (t) => {
+  const limits = { ...LIMITS, commonHeightsApart: 28 };
+  const store = await openFileStore({ directory: path.join(t.testdir({}), "data"), identity: IDENTITY, limits });
+  for (const save of SAVES) await store.save(save);
+  for (const height of [40, 50]) await store.saveSnapshot(snapshotOf(height));
+  t.same([await store.prune(0), store.oldestHeight], [undefined, 1]);
+  await store.saveSnapshot(snapshotOf(56));
+  while ((await store.prune(0)) !== undefined);
+  t.ok(store.oldestHeight > 40 && store.oldestHeight <= 50 - 5 + 1, "a restart may still need the snapshot before");
+  await store.close();
 });
 
 t.test("E35: openFileStore: a crash has left files below the beginning, removes them", async (t) => {

@@ -18,6 +18,8 @@ export interface FinalityView extends ClockView {
   readonly connected: ReadonlySet<number>;
   /** Our wall clock time. */
   readonly wallMs: number;
+  /** The lowest block that a peer ahead of us claims to have. Undefined if none is ahead. */
+  readonly oldestHeightOfPeers?: number | undefined;
 }
 
 type Asked = Pick<NodeCore, "replica" | "identity" | "genesis" | "peers" | "epochs" | "remoteSigner">;
@@ -49,12 +51,17 @@ export function whyNotFinalAt(state: {
   readonly replica: ReplicaStatus;
   readonly self: number | undefined;
   readonly validators: readonly { readonly weight: number }[];
-  readonly peers: readonly Pick<PeerInfo, "validator" | "clockAheadMs">[];
+  readonly peers: readonly Pick<PeerInfo, "validator" | "clockAheadMs" | "status">[];
 }): string | null {
   const { replica, self, validators, peers } = state;
   const connected = new Set<number>(peers.flatMap(({ validator }) => (validator === undefined ? [] : [validator])));
   const clocks = clocksOf(peers);
-  return whyNotFinal({ replica, self, weights: validators.map(({ weight }) => weight), connected, clocks, wallMs: Date.now() });
+  const oldest = peers.flatMap(({ status }) =>
+    status !== undefined && status.finalHeight > replica.executedHeight ? status.oldestHeight : [],
+  );
+  const oldestHeightOfPeers = oldest.length === 0 ? undefined : Math.min(...oldest);
+  const weights = validators.map(({ weight }) => weight);
+  return whyNotFinal({ replica, self, weights, connected, clocks, wallMs: Date.now(), oldestHeightOfPeers });
 }
 
 /** X8, E38: a differing configuration is the likely cause, and the only one that can be fixed without a restore. */
@@ -76,7 +83,7 @@ export function whyNotFinal(view: FinalityView): string | null {
   if (replica.hasDiverged) return DIVERGED;
   if (replica.obstacle !== undefined) return OBSTACLES[replica.obstacle];
   if (replica.hasStoppedSigning) return stopMessage(replica);
-  if (replica.isCatchingUp) return `catching up: executed height ${replica.executedHeight}, asking peers for final blocks`;
+  if (replica.isCatchingUp) return catchUpMessage(view);
   if (replica.waitingFor === "idle") return null;
   const unreachable = quorumMessage(view);
   if (unreachable !== undefined) return unreachable;
@@ -118,6 +125,14 @@ export function whyNotFinal(view: FinalityView): string | null {
     default:
       return replica.waitingFor satisfies never;
   }
+}
+
+/** E30: state sync takes the place of pruned blocks. */
+function catchUpMessage({ replica: { executedHeight }, oldestHeightOfPeers = 0 }: FinalityView): string {
+  const prefix = `catching up: executed height ${executedHeight}`;
+  if (oldestHeightOfPeers <= executedHeight + 1) return `${prefix}, asking peers for final blocks`;
+  const pruned = `all peers that are ahead have pruned block ${executedHeight + 1}, and begin with ${oldestHeightOfPeers} or later`;
+  return `${prefix}; ${pruned}. This node loads a snapshot once they offer one; if the height does not grow, connect it with an archive`;
 }
 
 /** A node cannot tell a leader that is down from one that it is cut off from, so it says only what it has seen. */

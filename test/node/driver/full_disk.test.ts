@@ -8,9 +8,12 @@ import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import pino from "pino";
 import t from "tap";
 import { exitCodeOf } from "../../../node/command/failure.ts";
-import { openFailure } from "../../../node/driver/store_errors.ts";
+import { openFailure, saveFailure } from "../../../node/driver/store_errors.ts";
+import { createShutdown } from "../../../node/shutdown.ts";
+import { writeError } from "../../../storage/errors.ts";
 import { describeDisk, fullDiskOf } from "../../../storage/files/full_disk.ts";
 import { runValidatorScript } from "../validator_script.ts";
 
@@ -95,6 +98,21 @@ t.test("openFailure: a start on a full disk, an environment error that names the
   const failure = openFailure(cause, `${base}/data`);
   t.equal(exitCodeOf(failure), 2);
   t.match(failure, { message: /free space on the disk mounted at \/.* \(\d+ MiB of \d+ MiB free\), then start again/ });
+});
+
+t.test("createShutdown: the first line of the log asks for a restart only if the node will not go on by itself", async (t) => {
+  for (const [code, advice, other] of [
+    ["ENOSPC", /no write.*goes on by itself/, /start/],
+    ["EFBIG", /start this validator again/, /by itself/],
+  ] as const) {
+    const lines: string[] = [];
+    const log = pino({}, { write: (line) => lines.push(line) });
+    const shutdown = createShutdown({ log, cleanups: [], signer: undefined, dataDirectory: "data" });
+    shutdown.end(saveFailure(writeError("A save failed.", Object.assign(new Error("no write"), { code }))));
+    await shutdown.ended;
+    t.match(lines[0], advice);
+    t.notMatch(lines[0], other);
+  }
 });
 
 t.test("fullDiskOf: every out-of-space error, however deep; a limit on files is not waited for", async (t) => {

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import type { ReplicaStatus } from "../../../engine/replica/interface.ts";
-import { type FinalityView, quorumWeight, whyNotFinal } from "../../../node/rpc/diagnostics/why_not_final.ts";
+import { type FinalityView, quorumWeight, whyNotFinal, whyNotFinalAt } from "../../../node/rpc/diagnostics/why_not_final.ts";
 import { type BlockHash, Epoch, Height, type StateRoot, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import { isQuorum } from "../../../types/votes/validator_set.ts";
@@ -134,6 +134,18 @@ t.test("whyNotFinal: each state of a node, one message that says who has to act"
     if (expected === null) t.equal(message, null, name);
     else t.match(message, expected, name);
   }
+});
+
+t.test("E30: whyNotFinalAt: says when all peers that are ahead have pruned the next block", async (t) => {
+  const why = (...ranges: [number, number][]) =>
+    whyNotFinalAt({
+      replica: { ...replica, isCatchingUp: true, executedHeight: 44 },
+      self: 0,
+      validators: [],
+      peers: [{}, ...ranges.map(([oldestHeight, finalHeight]) => ({ status: { oldestHeight, finalHeight } }))],
+    });
+  t.match(why([306, 3_000], [400, 3_000], [1, 44]), /have pruned block 45, and begin with 306 or later.*snapshot.*archive/);
+  for (const message of [why([306, 3_000], [45, 50]), why([1, 44]), why()]) t.match(message, /asking peers for final blocks$/);
 });
 
 t.test("whyNotFinal: a view has timed out, says whether this node has seen a proposal", async (t) => {

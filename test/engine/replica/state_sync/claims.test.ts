@@ -32,6 +32,21 @@ t.test("E30: holdsBlocks: for a certified snapshot that is far ahead", async (t)
   t.equal(joiner.holdsBlocks, true);
 });
 
+t.test("E30: peers that have pruned and have no snapshot yet are asked until they have one", async (t) => {
+  let hasSnapshot = false;
+  const answer = (request: SyncRequest) => (request.type === "snapshot" && !hasSnapshot ? NOTHING : offering(request));
+  const { joiner, observe, pass } = meet(
+    { own: { ...AT_GENESIS, finalHeight: 1 }, leadMin: undefined, validatorOf: () => 0 },
+    { a: answer },
+  );
+  observe("a", 2);
+  for (let step = 0; step < 100; step++) pass(ENDED_MS);
+  t.equal(joiner.progress.phase, "seeking");
+  hasSnapshot = true;
+  pass(ENDED_MS);
+  t.equal(joiner.progress.phase, "loading");
+});
+
 /** In steps of two seconds, with deadlines of one: when a node at height 1 begins to load, if at all. `ownAt`: what its catching up has brought by then. */
 function stepOfLoading(options, peers: Record<string, "pruned" | "holding">, ownAt = (_step: number) => ({})): number | undefined {
   const own = { ...AT_GENESIS, finalHeight: 1 };
