@@ -129,8 +129,11 @@ function moveRoot(
   machine.finalBlocks.push(...blocks.map(({ header }) => header));
   machine.finalBlocks.splice(0, machine.finalBlocks.length - SCHEDULE_WINDOW_BLOCKS - 1);
   const root = factsOf(last.blockHash, last.header);
-  for (const { blockHash, header } of blocks)
-    machine.timeFloor.noteFinal({ timeMs: header.timeMs, arrivedMs: machine.tree.get(blockHash)?.heldSinceMs ?? machine.nowMs }, machine);
+  const validatorCount = machine.options.validators.set.validators.length;
+  for (const { blockHash, header } of blocks) {
+    const arrivedMs = machine.tree.get(blockHash)?.heldSinceMs ?? machine.nowMs;
+    machine.timeFloor.noteFinal({ timeMs: header.timeMs, arrivedMs, view: header.view, validatorCount }, machine);
+  }
   const dropped = machine.tree.moveRoot(root, new Set(blocks.map(({ blockHash }) => blockHash)));
   machine.tree.isRootHeld = proof.isRootHeld;
   if (dropped.length > 0) emit(machine, { type: "abandon", blockHashes: dropped });

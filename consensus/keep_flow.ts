@@ -82,7 +82,7 @@ function keepIfValid(
   const waitMs = Math.min(earlyByMs(header, parent, machine.wallMs), waivedInMs);
   if (waitMs > 0) return machine.nowMs + waitMs;
   const oldBlockDueMs = keeping.sinceMs + OLD_BLOCK_KEEP_DELAY_MS;
-  if (machine.nowMs < oldBlockDueMs && isTooOld(machine, header.timeMs)) return oldBlockDueMs;
+  if (machine.nowMs < oldBlockDueMs && isTooOld(machine, block)) return oldBlockDueMs;
   keeping.hasOwnNoFcProof ||= persistNoFcProof(machine);
   const { blockHash } = block;
   const hasOwnNoFcProof = keeping.hasOwnNoFcProof || isFastVoteDisowned(machine);

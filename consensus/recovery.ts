@@ -64,12 +64,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     timeFloor: options.timeFloor ?? new TimeFloor(),
     seen: createSeenProposals(),
     finalBlocks: scheduleBlocks(recovered, start),
-    pendingCommits: new Set(
-      certificates
-        .quorums()
-        .map(({ ballot }) => ballot.view)
-        .filter((certified) => certified > finalHead.view),
-    ),
+    pendingCommits: new Set(certificates.quorums().flatMap(({ ballot }) => (ballot.view > finalHead.view ? ballot.view : []))),
     wanted: new Map(),
     accused: new Map(),
     equivocators: new Set(),

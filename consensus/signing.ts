@@ -66,7 +66,7 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   if (block.body !== "valid") return undefined;
   const earlyMs = earlyByMs(header, parentOf(machine, block), machine.wallMs);
   if (earlyMs > 0) return clockRecheckAtMs(machine, earlyMs);
-  if (isTooOld(machine, header.timeMs)) {
+  if (isTooOld(machine, block)) {
     machine.timeFloor.noteRefused(header.view);
     return undefined;
   }

@@ -4,27 +4,26 @@
  *  final block plus the monotonic time since it arrived. So a wall clock that jumps ahead does not make correct blocks look old.
  *
  *  Slow clocks vote only for old blocks, and a quorum may need them. So the bound is suspended once a whole rotation of views has passed
- *  without a timely final block. Nothing here is stored, and a restarted node goes by its wall clock. */
+ *  after a refusal without a final block. Nothing here is stored, and a restarted node goes by its wall clock. */
 
 import type { Moment, MonotonicMs, TimestampMs, View } from "../types/ids.ts";
 import { BLOCK_AGE_MS_MAX, BLOCK_TIME_DRIFT_MS_MAX } from "../types/limits.ts";
 
-/** The view that we are in, with how long it waits for its quorum certificate, and the number of validators. */
-export interface CurrentView {
+/** A view, and the number of validators, which is the length of a rotation. */
+interface Position {
   readonly view: View;
-  readonly quorumWaitMs: number;
   readonly validatorCount: number;
 }
 
 export class TimeFloor {
   /** The observed time minus the monotonic clock. It never falls, so neither faulty leaders nor late blocks can set it back. */
   #observedOffsetMs: number | undefined;
-  /** The first view in which we have refused a block since the last timely final one. */
+  /** The first view in which we have refused a block since the last final one; during a suspension, since the last timely one. */
   #refusedView: View | undefined;
 
   /** True if a block with this time is older than the allowed clock difference plus the time that its view may take. */
-  isTooOld(timeMs: TimestampMs, moment: Moment, { view, quorumWaitMs, validatorCount }: CurrentView): boolean {
-    if (this.#refusedView !== undefined && view >= this.#refusedView + validatorCount) return false;
+  isTooOld(timeMs: TimestampMs, moment: Moment, { quorumWaitMs, ...position }: Position & { readonly quorumWaitMs: number }): boolean {
+    if (this.#isSuspendedAt(position)) return false;
     return this.#presentMs(moment) - timeMs > Math.min(BLOCK_AGE_MS_MAX, BLOCK_TIME_DRIFT_MS_MAX + quorumWaitMs);
   }
 
@@ -33,11 +32,19 @@ export class TimeFloor {
   }
 
   /** A final block is *timely* if it arrived no older than the allowed clock difference. It shows that a quorum accepts our time. */
-  noteFinal({ timeMs, arrivedMs }: { readonly timeMs: TimestampMs; readonly arrivedMs: MonotonicMs }, moment: Moment): void {
+  noteFinal(
+    { timeMs, arrivedMs, ...position }: Position & { readonly timeMs: TimestampMs; readonly arrivedMs: MonotonicMs },
+    moment: Moment,
+  ): void {
+    if (!this.#isSuspendedAt(position)) this.#refusedView = undefined;
     const ageOnArrivalMs = this.#presentMs(moment) - (moment.nowMs - arrivedMs) - timeMs;
     if (ageOnArrivalMs > BLOCK_TIME_DRIFT_MS_MAX) return;
     this.#observedOffsetMs = Math.max(this.#observedOffsetMs ?? Number.NEGATIVE_INFINITY, timeMs - arrivedMs);
     this.#refusedView = undefined;
+  }
+
+  #isSuspendedAt({ view, validatorCount }: Position): boolean {
+    return this.#refusedView !== undefined && view >= this.#refusedView + validatorCount;
   }
 
   #presentMs({ nowMs, wallMs }: Moment): number {

@@ -13,7 +13,6 @@ import type { UnprovenBlocks } from "./driver/unproven_blocks.ts";
 import type { ViewPacing } from "./driver/view_pacing.ts";
 import type { AdmissionLimits } from "./ingress/admission_control.ts";
 import type { TransactionTrackerLimits } from "./ingress/transaction_tracker.ts";
-import type { Distance } from "./network/distance_watch.ts";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -132,7 +131,7 @@ export function replicaConfig(
     distances,
     distance,
   }: {
-    readonly distance: Pick<Distance, "roundTripMs">;
+    readonly distance: { readonly roundTripMs: number };
     readonly pacing: Pick<ViewPacing, "delayMs">;
     readonly unproven: Pick<UnprovenBlocks, "delayMs">;
     readonly distances: HeightDistances;

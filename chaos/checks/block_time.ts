@@ -99,7 +99,8 @@ export function createBlockTimeChecker(
 }
 
 /** The lower bound: an honest validator gives no prepare or fast vote to a block that was too old already when it was signed. Only votes
- *  within one rotation after a timely final block are checked, since the validator may have suspended the bound later. */
+ *  within one rotation after a timely final block are checked, since the validator may have suspended the bound later. It may also join
+ *  the votes of over a third of the weight, among which any Byzantine validator may be. */
 function createOldVoteCheck(
   cluster: CheckedCluster,
   options: { readonly chain: FinalChain; readonly genesisTimeMs: number; readonly isSimulated: boolean; readonly clocks: ClockOffsets },
@@ -107,6 +108,9 @@ function createOldVoteCheck(
   const { chain, genesisTimeMs, clocks } = options;
   const errorMs = options.isSimulated ? 0 : TRACE_ERROR_MS_MAX;
   const ageWhenSignedMs = new RecentMap<string, number>(PROPOSALS_MAX, cluster.window);
+  const voters = new RecentMap<string, readonly number[]>(PROPOSALS_MAX, cluster.window);
+  const quorum = createQuorum(cluster.weights);
+  const byzantine = holdersOf(cluster).filter((validator) => !cluster.honest.has(validator));
   const timelyViews = new Map<number, number>();
   const ageMsAt = (atUs: number, timeMs: number): number => genesisTimeMs + atUs / 1_000 - timeMs;
 
@@ -120,7 +124,11 @@ function createOldVoteCheck(
     const { kind, view, blockHash } = vote.ballot;
     const ageMs = kind === "vote" || kind === "fastVote" ? ageWhenSignedMs.get(blockHash) : undefined;
     const timelyView = timelyViews.get(validator);
-    if (ageMs === undefined || timelyView === undefined || view > timelyView + holdersOf(cluster).length) return undefined;
+    if (ageMs === undefined || ageMs <= AGE_MS_MAX) return undefined;
+    const earlier = voters.get(blockHash) ?? byzantine;
+    voters.set(blockHash, [...new Set([...earlier, validator])]);
+    if (3 * quorum.weightOf(earlier) > quorum.weightOf(holdersOf(cluster))) return undefined;
+    if (timelyView === undefined || view > timelyView + holdersOf(cluster).length) return undefined;
     // The time that a validator has observed may trail its clock by the allowed drift, and by what that clock was behind earlier.
     const { behindMs } = clocks.rangeOf(validator, { fromUs: 0, toUs: atUs });
     if (ageMs <= AGE_MS_MAX + DRIFT_MS_MAX + behindMs + errorMs) return undefined;

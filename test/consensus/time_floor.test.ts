@@ -39,6 +39,14 @@ t.test("R14: our clock jumps ahead, the time that we have observed decides", asy
   }
 });
 
+t.test("R14: we have started with a clock that is ahead, we join the votes of over a third", async (t) => {
+  const driver = createDriver({ refusesOldBlocks: true });
+  driver.wallAheadMs = HOUR_MS;
+  const header = dated(undefined, 1, driver.nowMs);
+  t.same(signed([...driver.propose(header), ...driver.vote(1, payloadOf("vote", header))]), []);
+  t.same(signed(driver.vote(2, payloadOf("vote", header))), ["vote 1"]);
+});
+
 const momentAt = (ms: number) => ({ nowMs: ms, wallMs: HOUR_MS + ms });
 const inView = (view: number, quorumWaitMs = 150) => ({ view, quorumWaitMs, validatorCount: 4 });
 
@@ -51,10 +59,10 @@ t.test(
   "R14: a block from before a halt that arrives after it, or a run of backdated ones, does not set the observed time back",
   async (t) => {
     const floor = new TimeFloor();
-    floor.noteFinal({ timeMs: HOUR_MS, arrivedMs: 0 }, momentAt(0));
-    floor.noteFinal({ timeMs: HOUR_MS + 1, arrivedMs: 1_900 }, momentAt(1_900));
+    floor.noteFinal({ ...inView(1), timeMs: HOUR_MS, arrivedMs: 0 }, momentAt(0));
+    floor.noteFinal({ ...inView(1), timeMs: HOUR_MS + 1, arrivedMs: 1_900 }, momentAt(1_900));
     t.ok(floor.isTooOld(HOUR_MS + 2, momentAt(2_500), inView(3)));
-    floor.noteFinal({ timeMs: HOUR_MS + 2, arrivedMs: 120_000 }, momentAt(120_000));
+    floor.noteFinal({ ...inView(1), timeMs: HOUR_MS + 2, arrivedMs: 120_000 }, momentAt(120_000));
     t.ok(floor.isTooOld(HOUR_MS + 3, momentAt(120_000), inView(4)));
   },
 );
@@ -66,10 +74,13 @@ t.test("R14: the bound is suspended a rotation after the first refusal, until a 
   t.ok(isTooOldIn(100), "failed views alone suspend nothing");
   for (const view of [100, 101]) floor.noteRefused(view);
   t.same([103, 104].map(isTooOldIn), [true, false]);
-  floor.noteFinal({ timeMs: now.wallMs - 2_001, arrivedMs: now.nowMs }, now);
+  floor.noteFinal({ ...inView(104), timeMs: now.wallMs - 2_001, arrivedMs: now.nowMs }, now);
   t.notOk(isTooOldIn(105));
-  floor.noteFinal({ timeMs: now.wallMs - 2_000, arrivedMs: now.nowMs }, now);
+  floor.noteFinal({ ...inView(104), timeMs: now.wallMs - 2_000, arrivedMs: now.nowMs }, now);
   t.ok(isTooOldIn(106));
+  floor.noteRefused(106);
+  floor.noteFinal({ ...inView(109), timeMs: HOUR_MS, arrivedMs: now.nowMs }, now);
+  t.ok(isTooOldIn(110), "a chain that goes on needs no suspension");
 });
 
 t.test("FF6: an old block with a fast vote, is kept only after the timeouts have had their time", async (t) => {

@@ -4,11 +4,11 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: halt_and_slow_leader
-seed: 16
+seed: 17
 validators: 4
 workload: { perSecond: 1 }
 faults:
-  - { type: clockSkew, validator: 0, by: -10m, at: 3s, for: 22s }
+  - { type: clockSkew, validator: 2, by: -10m, at: 3s, for: 22s }
   - { type: partition, groups: [[0, 1], [2, 3]], at: 3s, for: 15s }
 phases: { faultsMs: 25s }
 expect: pass

@@ -95,7 +95,7 @@ t.test(
     t.equal(checkVote({ signedMs: 13_001 }), undefined);
     for (const change of [{}, { kind: "fastVote" }, { view: 5 }, { faults: skew(2, -60_000) }])
       t.match(checkVote({ signedMs: 13_002, ...change }), /Validator 0 voted for the block of view \d, which was 12001 ms old/);
-    for (const change of [{ kind: "commit" }, { view: 6 }, { faults: skew(0, -1) }, { byzantine: [0] }])
+    for (const change of [{ kind: "commit" }, { view: 6 }, { faults: skew(0, -1) }, { byzantine: [0] }, { byzantine: [2, 3] }])
       t.equal(checkVote({ signedMs: 13_002, ...change }), undefined, JSON.stringify(change));
   },
 );

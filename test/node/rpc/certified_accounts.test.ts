@@ -84,8 +84,8 @@ t.test("CL32: the first header that names a sealed block's state, or the next on
     const { execute, latest, frozen } = nodeOf();
     execute(0);
     execute(10, { names: 0, sealedCount: 1 });
-    execute(20, { names: 0 });
-    execute(30, { names });
+    execute(20, { names: 0, transactionCount: 17 });
+    execute(30, { names, transactionCount: 17 });
     t.same(latest(), [names, 4]);
     const count = frozen.length;
     execute(40, { names });
