@@ -8,7 +8,8 @@ import type { ParticipationOptions } from "../chaos/checks/participation.ts";
 import type { SimulatedModule } from "../chaos/module_sim.ts";
 import { WorkloadError } from "../chaos/modules/application/source.ts";
 import { runProbe } from "../chaos/modules/probe.ts";
-import type { Tally } from "../chaos/modules/tally.ts";
+import { createTally, type Tally } from "../chaos/modules/tally.ts";
+import { Hang, Stall, WATCHDOG } from "../chaos/modules/watchdog.ts";
 import { nodeCountOf } from "../chaos/scenario/check.ts";
 import { clustersOf } from "../chaos/scenario/clusters.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
@@ -80,7 +81,10 @@ export function runScenario(scenario: Scenario, options: RunOptions): RunResult 
   try {
     return probeAndRun(scenario, options);
   } catch (error) {
-    throw error instanceof WorkloadError ? new ScenarioError(`with seed ${scenario.seed}, ${error.message}`, { cause: error }) : error;
+    if (error instanceof Hang)
+      return failureWithoutRun({ invariant: "application", kind: "safety", atUs: 0, validators: [], detail: error.message });
+    if (!(error instanceof WorkloadError || error instanceof Stall)) throw error;
+    throw new ScenarioError(`with seed ${scenario.seed}, ${error.message}`, { cause: error });
   }
 }
 
@@ -93,8 +97,21 @@ function probeAndRun(scenario: Scenario, options: RunOptions): RunResult {
     if (violation !== undefined) return { ...failureWithoutRun(violation), checks };
     probed.push(...checks);
   }
-  const result = scenario.expectSpeed === undefined ? new Run(scenario, options).finish() : runBesideBaseline(scenario, options);
+  const run = (own: RunOptions): RunResult =>
+    scenario.expectSpeed === undefined ? new Run(scenario, own).finish() : runBesideBaseline(scenario, own);
+  const result = probed.length === 0 ? run(options) : repeatAfterStall(run, options);
   return { ...result, checks: mergeChecks([...result.checks, ...probed]) };
+}
+
+/** DM13: a run begins anew if the watchdog has interrupted it for nothing, unless somebody has observed it. */
+function repeatAfterStall(run: (options: RunOptions) => RunResult, options: RunOptions): RunResult {
+  if ((options.observers ?? options.observersOf ?? options.onActs ?? options.script) !== undefined) return run(options);
+  return WATCHDOG.repeating(() => {
+    const tally = options.tally && createTally();
+    const result = run({ ...options, tally });
+    if (tally !== undefined) options.tally?.add(tally.summary());
+    return result;
+  });
 }
 
 interface Measured {
@@ -209,7 +226,7 @@ class Run {
 
   #runPhases(): void {
     for (const cluster of this.#clusters) cluster.begin();
-    this.#scheduler.run(this.#scenario.phases.faultsMs * 1_000, () => this.#isOver);
+    this.#runUntil(this.#scenario.phases.faultsMs * 1_000, () => this.#isOver);
     if (!this.#isOver) this.#reach(this.#clusters.flatMap((cluster) => cluster.healCore() ?? []));
     if (this.#isOver || this.#scenario.expect === "break") return;
     const settled = this.#clusters.map((cluster) => cluster.healAll());
@@ -229,7 +246,13 @@ class Run {
       if (missed !== undefined && scheduler.nowUs < endUs) scheduler.after(POLL_US, poll);
     };
     poll();
-    if (!scheduler.run(endUs, () => missed === undefined || this.#isOver)) missed?.fail(forMs);
+    if (!this.#runUntil(endUs, () => missed === undefined || this.#isOver)) missed?.fail(forMs);
+  }
+
+  /** `run` of the scheduler, in the slices of the watchdog (DM13). */
+  #runUntil(untilUs: number, isDone: () => boolean): boolean {
+    WATCHDOG.watchSlices((isTimeUp) => !this.#scheduler.run(untilUs, () => isDone() || isTimeUp()) || isDone());
+    return isDone();
   }
 
   /** A violation ends the run, unless the scenario expects `break`. */

@@ -11,12 +11,14 @@ import { CommandFailure, reportFailure } from "../node/command/failure.ts";
 import { ignoreStraySignals } from "../node/command/signals.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
+import { exitOnHang } from "../node/modules/hang_exit.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 import type { TestnetModuleEntry } from "./modules/module_testnet.ts";
 
 type LaunchedModule = NodeModuleEntry & TestnetModuleEntry;
 
 ignoreStraySignals();
+exitOnHang();
 
 const CONTROL = process.argv.indexOf("--control");
 const EVENTS = process.argv.indexOf("--facts");

@@ -9,9 +9,11 @@ import { loadModules, type ModuleSim, type SimulatedModule, type SimulatorModule
 import { withBuilderFile } from "../scenario/builder_files.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { loadMonitored } from "./application/chaos_file.ts";
+import { withUpgrades } from "./application/replaced.ts";
 import type { ModuleOptions } from "./choice_options.ts";
 import { choicesOf, declaredOf, needsLegacy } from "./declared.ts";
 import { wrapHostFunctions } from "./host_reads.ts";
+import { WATCHDOG } from "./watchdog.ts";
 
 export interface LoadedChoice {
   readonly modules: readonly SimulatedModule[];
@@ -39,7 +41,7 @@ export async function loadChoice(
     wrapHostFunctions();
     Error.stackTraceLimit = STACK_FRAMES;
   }
-  const all = await withApplication(entries, file);
+  const all = await withApplication(entries, file, file === undefined ? {} : { observe: WATCHDOG.observer() });
   const hooks = file === undefined ? [] : await loadApplicationHooks(file);
   // The application's versions come last. The kernel's clients get the list as it is loaded, so it must have their hooks.
   const firstOwn = all.length - hooks.length;
@@ -65,7 +67,8 @@ export async function loadChoice(
 
 /** By version, oldest first. */
 async function loadApplicationHooks(file: string): Promise<readonly ModuleSim[]> {
-  const [original, copy] = [await loadApplication(file), await loadApplication(file, { copy: ++copies })];
+  const observe = WATCHDOG.observer();
+  const [original, copy] = [await loadApplication(file, { observe }), await loadApplication(file, { observe, copy: ++copies })];
   const monitored = await loadMonitored(original);
   return original.versions.map((_, at) => {
     const [first, second] = [original, copy].map(({ versions }) => versions[at]?.application?.handlers);
@@ -80,7 +83,8 @@ export function seedWithChosen(scenario: Scenario, choice: LoadedChoice): Scenar
   return extending?.extendSeed?.(withModules(scenario), withModules) ?? withModules(scenario);
 }
 
-/** The scenario with the chosen modules, and those that they need, active from genesis. A module that the scenario names stays as it has it. */
+/** The scenario with the chosen modules, and those that they need, active from genesis. An application with `previous` begins at
+ *  that version (DM14). A module that the scenario names stays as it has it. */
 export function withChosen(given: Scenario, { modules, chosen, builderFile }: LoadedChoice): Scenario {
   const scenario = withBuilderFile(given, builderFile && resolve(builderFile));
   const withNeeds = (name: string): readonly string[] => {
@@ -93,14 +97,15 @@ export function withChosen(given: Scenario, { modules, chosen, builderFile }: Lo
   const { protocol, phases, workload } = scenario;
   const fitting = Math.floor((BLOCKS_OF_LOAD_MAX * protocol.blockTransactionsMax * 1_000) / Math.max(1, phases.faultsMs));
   const plan = scenario.modules ?? { perSecond: Math.max(1, Math.min(PER_SECOND_MAX, fitting)), genesis: [], upgrades: [], lacking: [] };
-  const extended: Scenario = {
+  const extended = {
     ...scenario,
-    application: "ledger",
+    application: "ledger" as const,
     // Nobody seals where there are no clients.
     workload: workload.clients === 0 ? { ...workload, clients: 1, perSecond: 0 } : workload,
     modules: { ...plan, genesis: [...plan.genesis, ...added] },
   };
   // They need the newest markets from genesis on.
   const { version: _, upgradeAtMs: __, ...markets } = scenario.markets ?? { perSecond: 0 };
-  return needsLegacy(extended, modules) ? { ...extended, markets } : extended;
+  const whole = needsLegacy(extended, modules) ? { ...extended, markets } : extended;
+  return { ...whole, modules: withUpgrades(whole, modules, added) };
 }

@@ -129,14 +129,14 @@ export class Clients {
     const { sealed, workload } = this.#context;
     if (sealed?.key === undefined) return;
     const validator = workload.simulatedClient.pickValidator(atUs);
-    sealOperations(sealed, slots, { client: this.numberOf(actor), actor, fee: this.#feeOf(slots), atUs, validator }, withCodes(onDone));
+    sealOperations(sealed, slots, { client: this.numberOf(actor), actor, fee: this.feeOf(slots), atUs, validator }, withCodes(onDone));
   }
 
   /** For a client that submits in a way of its own. */
   compose(actor: Actor, slots: Slots, changes: Changes = {}): Composed {
     const { congestionFactor, neverExpires } = this.#settings;
     return compose(this.#context.workload, this.#keys?.senderOf(actor) ?? actor, slots, {
-      ...(congestionFactor !== undefined && { feeMax: BigInt(this.#feeOf(slots)) }),
+      ...(congestionFactor !== undefined && { feeMax: BigInt(this.feeOf(slots)) }),
       ...(neverExpires === true && { expiryHeight: LATE }),
       ...changes,
     });
@@ -159,7 +159,8 @@ export class Clients {
     return timeMs + Math.floor((atUs - seenUs) / 1_000);
   }
 
-  #feeOf(slots: Slots): number {
+  /** What a transaction with these operations offers. */
+  feeOf(slots: Slots): number {
     const { scenario, workload } = this.#context;
     return (namesModule(scenario, "fees") ? (this.#settings.congestionFactor ?? 1) : 1) * feeOf(workload.gasOf(slots));
   }

@@ -35,6 +35,8 @@ export interface DeclaredHooks {
   readonly handlers?: { readonly original: ApplicationHandlers; readonly copy: ApplicationHandlers } | undefined;
   /** Of an application: its workload, `sometimes` and properties. */
   readonly chaos?: DefinedChaos | undefined;
+  /** DM14, of a version of an application: the run upgrades from it, so its own mistakes are not reported. */
+  readonly isReplaced?: boolean | undefined;
   /** Of a module outside the list: the file from which real validators load it. */
   readonly file?: string | undefined;
 }
@@ -82,8 +84,10 @@ export const declaresChecks = ({
 /** The versions of applications among the modules. */
 export const applicationsAmong = (
   modules: readonly DeclaredHooks[],
-): readonly (Pick<ModuleState, "api"> & Required<Pick<DeclaredHooks, "chaos">>)[] =>
-  declaredOf(modules).flatMap(({ state: { api }, handlers, chaos }) => (handlers === undefined ? [] : [{ api, chaos }]));
+): readonly (Pick<ModuleState, "api"> & Required<Pick<DeclaredHooks, "chaos" | "isReplaced">>)[] =>
+  declaredOf(modules).flatMap(({ state: { api }, handlers, chaos, isReplaced }) =>
+    handlers === undefined ? [] : [{ api, chaos, isReplaced }],
+  );
 
 export const isCombined = ({ modules }: Scenario): boolean => modules?.isCombined === true;
 

@@ -8,6 +8,7 @@ import { type BoundHandler, type Divergence, deliver, type RecordedCall, recordC
 import { describeOperation } from "./counterexample.ts";
 import type { DeclaredModule } from "./declared.ts";
 import type { HostRead } from "./host_reads.ts";
+import { WATCHDOG } from "./watchdog.ts";
 
 /** One call of an operation's handler, or of a hook. */
 export interface HandlerCall {
@@ -58,9 +59,12 @@ export class DeterminismCheck {
     this.#isDeferring = true;
     act();
     this.#isDeferring = false;
-    const deferred = this.calls.slice(from);
-    for (const replay of deferred.toReversed()) this.#replay(replay, replay.copy);
-    for (const replay of deferred) this.#replay(replay, replay.original);
+    WATCHDOG.watchSteps(this.#replayLate(this.calls.slice(from)));
+  }
+
+  *#replayLate(deferred: readonly Replay[]): Generator<void> {
+    for (const replay of deferred.toReversed()) yield this.#replay(replay, replay.copy);
+    for (const replay of deferred) yield this.#replay(replay, replay.original);
   }
 
   noteHostRead(handler: string, { kind, call, site }: HostRead): void {

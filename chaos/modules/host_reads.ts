@@ -44,9 +44,9 @@ export function wrapHostFunctions(): void {
   });
 }
 
-/** Runs `act` and reports its reads to `onRead`. */
-export function withHostReads<Result>(onRead: HostReadListener, act: () => Result): Result {
-  wrapHostFunctions();
+/** Runs `act` and reports its reads to `onRead`, or to nobody. */
+export function withHostReads<Result>(onRead: HostReadListener | undefined, act: () => Result): Result {
+  if (onRead !== undefined) wrapHostFunctions();
   const outer = listener;
   listener = onRead;
   try {

@@ -13,13 +13,14 @@ import {
   describeSucceeded,
   type FollowedBlock,
   type HookAbort,
+  isExcused,
   type MonitoredApplication,
 } from "./application/monitor.ts";
 import { rowsOfModel, WORKLOAD_ROWS_MAX } from "./application/state.ts";
 import type { ModelCalls } from "./model_calls.ts";
 import type { ModelModule } from "./model_module.ts";
 import type { OperationLog } from "./operation_log.ts";
-import { addReached, describeThrow } from "./tally.ts";
+import { addReached, describeThrow, noteUpgrade } from "./tally.ts";
 
 export interface AuditParts {
   readonly ledger: ModelContext;
@@ -42,6 +43,8 @@ export class ModelAudit {
   readonly #audit: Audit;
   readonly #monitors: readonly ApplicationMonitor[];
   readonly #takings: Taking[] = [];
+  /** The version that was active after the last block. */
+  #active: MonitoredApplication | undefined;
   #thrown: (Pick<MonitoredApplication, "api"> & Readonly<Record<"handler" | "stack", string>>) | undefined;
 
   constructor(parts: AuditParts) {
@@ -59,7 +62,8 @@ export class ModelAudit {
 
   /** For a hook that the kernel has ended, as after a failed payment. That is no violation in a built-in module (MK8). */
   noteAbort(api: MonitoredApplication["api"], abort: HookAbort): void {
-    if (this.#parts.applications.some((each) => each.api.name === api.name))
+    const application = this.#parts.applications.find((each) => each.api.name === api.name && each.api.version === api.version);
+    if (application !== undefined && !isExcused(application, abort.hook))
       this.finding ??= `At height ${this.#parts.block.height}, ${describeHookAbort(api, abort)}`;
   }
 
@@ -89,6 +93,12 @@ export class ModelAudit {
   /** At genesis, and for `check`. A throw comes before `broken`, which it may have caused. */
   follow(active: readonly ModelModule[], broken?: string): void {
     const { ledger, calls, log, block } = this.#parts;
+    const before = this.#active;
+    this.#active = this.#parts.applications.find(({ api }) =>
+      active.some((each) => each.api.id === api.id && each.api.version === api.version),
+    );
+    noteUpgrade(ledger.run?.tally, { before, after: this.#active });
+    if (isExcused(this.#active, this.#thrown?.handler ?? "")) this.#thrown = undefined;
     let finding = this.#thrown === undefined ? broken : describeHandlerThrow(this.#thrown.api, this.#thrown, log.operations);
     for (const monitor of this.#monitors) {
       const { id, name, version } = monitor.application.api;

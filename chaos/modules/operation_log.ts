@@ -39,6 +39,11 @@ export class OperationLog {
     this.#ledger = ledger;
   }
 
+  /** The version that was last asked to become active. */
+  get api(): ModuleApi | undefined {
+    return this.#api;
+  }
+
   /** Call when a version of the application becomes active. The operations of an earlier one are forgotten. */
   follow(api: ModuleApi): void {
     this.#api = api;

@@ -26,6 +26,8 @@ export interface PlanSender {
   readonly plannedOf: (step: UpgradeStep) => readonly PlannedModule[];
   readonly operator: Actor;
   readonly client: number;
+  /** The most that a plan pays. Left out: the fixed fee. */
+  readonly offerOf?: ((slots: readonly Operation[]) => number) | undefined;
 }
 
 /** No run gets there. */
@@ -33,7 +35,7 @@ const OTHER_CHAIN = "7".repeat(64) as ChainId;
 const RETRY_US = 100_000;
 
 export function startPlanWorkload(context: WorkloadContext, sender: PlanSender): PlanWorkload {
-  const { plannedOf, operator, client } = sender;
+  const { plannedOf, operator, client, offerOf } = sender;
   const { scenario, workload } = context;
   const { simulatedClient } = workload;
   const steps = [...sender.steps];
@@ -62,7 +64,8 @@ export function startPlanWorkload(context: WorkloadContext, sender: PlanSender):
       if (isAccepted && step.isAwaited) awaitedHeight = height;
       else next(outcome.atUs);
     };
-    simulatedClient.send({ client, ...compose(workload, operator, slots, { expiryHeight: LATE }), onDone }, atUs);
+    const changes = { expiryHeight: LATE, ...(offerOf && { feeMax: BigInt(offerOf(slots)) }) };
+    simulatedClient.send({ client, ...compose(workload, operator, slots, changes), onDone }, atUs);
   }
 
   const later = (atUs: number, act: (nowUs: number) => void): void => simulatedClient.later(atUs, () => act(atUs));

@@ -1,6 +1,7 @@
 /** Before a run with an application, its handlers get many more operations than the cluster will order, on the ledger model alone: drawn
  *  ones, and then those of the search (DM10). So a handler that is not deterministic, throws or breaks an invariant is exposed whatever
- *  the seed's faults and load are (DM4 to DM6, MK51). DB3 The calls of one seed are replayed in a fresh process. */
+ *  the seed's faults and load are (DM4 to DM6, MK51). So is a faulty migration (DM14). DB3 The calls of one seed are replayed in a fresh
+ *  process. */
 
 import type { Violation } from "../checks/checker.ts";
 import { replayInFreshProcess } from "../replay/fresh_replay.ts";
@@ -10,6 +11,8 @@ import { firstRevisionOf } from "../scenario/revision.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Check, checkOf } from "../verdict/verdict.ts";
 import type { LedgerModel } from "../workload/ledger_model.ts";
+import { runMigrations } from "./application/migration.ts";
+import { isReplacedIn, lastVersionsOf } from "./application/replaced.ts";
 import { searchApplication } from "./application/search.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { choicesOf, type DeclaredHooks, type DeclaredModule, declaresChecks, findChosen } from "./declared.ts";
@@ -17,6 +20,7 @@ import { originOf } from "./determinism.ts";
 import { type ModuleFinding, reportedOf } from "./model_kernel.ts";
 import { type ProbeTerms, runDrawnChain, runListedChain } from "./probe_chain.ts";
 import type { Tally, TallySummary } from "./tally.ts";
+import { Hang, WATCHDOG } from "./watchdog.ts";
 
 export interface ProbeResult {
   /** Undefined if every application of the scenario acts deterministically and keeps its invariants. */
@@ -42,6 +46,14 @@ interface Examined extends Examination {
   readonly chains: readonly LedgerModel[];
 }
 
+/** What is examined for each seed. */
+interface Subject {
+  readonly application: DeclaredModule;
+  /** For the caches. */
+  readonly key: object;
+  run(terms: ProbeTerms): Examined;
+}
+
 /** Each chain starts empty, so that operations also meet tables in which little is taken. */
 const CHAINS = 4;
 
@@ -53,7 +65,7 @@ const ofDefaultSeed = new WeakMap<object, Examination[]>();
 /** The same for the last other seed, which a shrinker runs again and again. */
 const ofLastSeed = new WeakMap<object, ProbeTerms & { readonly examination: Examination }>();
 
-/** Throws WorkloadError. */
+/** Throws WorkloadError or Stall. */
 export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[], tally?: Tally): ProbeResult {
   const examinations: Examination[] = [];
   for (const examination of examine(scenario, modules)) {
@@ -68,7 +80,10 @@ export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[], 
 
 /** Runs a counterexample, and replays its calls in a fresh process. */
 export function examineCounterexample(application: DeclaredModule, counterexample: Counterexample): Examination {
-  return withFreshReplay(application, examinedOf(application, [runListedChain(application, counterexample)]));
+  return withFreshReplay(
+    application,
+    watched(() => examinedOf(application, [runListedChain(application, counterexample)])),
+  );
 }
 
 function* examine(scenario: Scenario, modules: readonly DeclaredHooks[]): Generator<Examination> {
@@ -79,25 +94,46 @@ function* examine(scenario: Scenario, modules: readonly DeclaredHooks[]): Genera
   if (counterexample !== undefined) yield examineCounterexample(findChosen(modules, counterexample) as DeclaredModule, counterexample);
   for (const choice of choicesOf(plan)) {
     const application = findChosen(modules, choice);
-    if (application?.handlers !== undefined) yield examineSeed(application, application.handlers, { seed, revision });
+    if (application?.handlers === undefined || isReplacedIn(scenario, application, modules)) continue;
+    yield examineSeed({ application, key: application.handlers, run: (terms) => runChains(application, terms) }, { seed, revision });
+  }
+  for (const name of new Set(choicesOf(plan).map((choice) => choice.name))) {
+    const versions = lastVersionsOf(modules, name);
+    const key = versions?.next.handlers?.copy;
+    if (versions === undefined || key === undefined) continue;
+    const run = (terms: ProbeTerms): Examined => {
+      const { chains, ...own } = runMigrations(versions, terms);
+      return { ...examinedOf(versions.next, chains), ...own };
+    };
+    yield examineSeed({ application: versions.next, key, run }, { seed, revision });
   }
 }
 
-function examineSeed(application: DeclaredModule, key: object, terms: ProbeTerms): Examination {
+/** DM13: the chains of a hang are lost with it, so it has no counterexample. */
+function watched(run: () => Examined): Examined {
+  try {
+    return WATCHDOG.repeating(run);
+  } catch (error) {
+    if (!(error instanceof Hang)) throw error;
+    return { chains: [], finding: { invariant: "application", detail: error.message }, calls: 0, blocks: undefined };
+  }
+}
+
+function examineSeed(subject: Subject, terms: ProbeTerms): Examination {
+  const { application, key } = subject;
+  const run = (): Examined => watched(() => subject.run(terms));
   const { seed, revision } = terms;
   if (seed === DEFAULT_SEED) {
     const byRevision = ofDefaultSeed.get(key) ?? [];
     ofDefaultSeed.set(key, byRevision);
-    byRevision[revision] ??= withFreshReplay(application, runChains(application, terms));
+    byRevision[revision] ??= withFreshReplay(application, run());
     return byRevision[revision];
   }
   const last = ofLastSeed.get(key);
   if (last?.seed === seed && last.revision === revision) return last.examination;
-  const { chains, ...own } = runChains(application, terms);
+  const { chains, ...own } = run();
   const { finding, incomplete } =
-    own.finding === undefined
-      ? examineSeed(application, key, { seed: DEFAULT_SEED, revision })
-      : withFreshReplay(application, { ...own, chains });
+    own.finding === undefined ? examineSeed(subject, { seed: DEFAULT_SEED, revision }) : withFreshReplay(application, { ...own, chains });
   const examination = { ...own, finding, incomplete };
   ofLastSeed.set(key, { ...terms, examination });
   return examination;
@@ -130,7 +166,7 @@ function examinedOf(application: DeclaredModule, chains: readonly LedgerModel[])
 
 /** A handler that is not deterministic outweighs a broken invariant, which it may have caused. */
 function withFreshReplay(application: DeclaredModule, { chains, ...examination }: Examined): Examination {
-  if (examination.finding?.invariant === "determinism") return examination;
+  if (examination.finding?.invariant === "determinism" || chains.length === 0) return examination;
   const calls = chains.flatMap(({ kernel }) => kernel.determinism.calls);
   const replay = replayInFreshProcess({ file: application.file as string, version: application.state.api.version, calls });
   if (replay.type === "same") return examination;

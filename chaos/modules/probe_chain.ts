@@ -6,10 +6,13 @@ import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import type { WorkloadOperation } from "../../ledger/modules/chaos_definition.ts";
 import { implement } from "../../ledger/modules/interface.ts";
+import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { REVISION_MODULES } from "../../types/modules/revision.ts";
+import { planOperations } from "../../types/modules/upgrade_plan.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import { DEFAULT_PROTOCOL } from "../scenario/defaults.ts";
 import type { Stream } from "../trace/streams.ts";
 import { chainParametersOf, FEE_ASSET, FUNDS, SECOND_ASSET } from "../workload/genesis.ts";
@@ -18,6 +21,7 @@ import { type Counterexample, fundedIn, ISSUER } from "./counterexample.ts";
 import type { DeclaredModule } from "./declared.ts";
 import { createValueSampler } from "./random_values.ts";
 import { slotsOf } from "./slots.ts";
+import { WATCHDOG } from "./watchdog.ts";
 
 /** Each operation has a transaction of its own. */
 export interface ProbeBlock {
@@ -34,6 +38,8 @@ export interface ProbeTerms {
 export const SENDERS = ["a1", "b2", "c3", "d4"].map((byte) => byte.repeat(32) as AccountId);
 
 const CHAIN_ID = "c".repeat(64) as ChainId;
+/** It signs the plan of an upgrade. The probe verifies no signature. */
+const VALIDATOR = { ed25519PublicKey: "f5".repeat(32) as AccountId, weight: 1 };
 const START_MS = 1_700_000_000_000;
 const BLOCKS = 50;
 const OPERATIONS_PER_BLOCK = 8;
@@ -42,33 +48,79 @@ const BLOCK_GAPS_MS = [1, 10, 10, 100, 100, 500, 500, 2_000, 3_600_000];
 /** The kernel's model needs only their declarations. */
 const REVISIONS = REVISION_MODULES.map((api) => ({ state: implement(api, () => ({ operations: {}, queries: {} })) }));
 
+export interface ChainOptions {
+  /** They are funded at genesis. */
+  readonly accounts: readonly string[];
+  readonly revision: number;
+  /** The version that `upgrade` activates. */
+  readonly next?: DeclaredModule;
+}
+
+/** Its methods throw Hang or Stall (DM13). `execute` does so only within a slice of the watchdog. */
 export class ProbeChain {
   readonly model: LedgerModel;
-  readonly #api: ModuleApi;
+  readonly #next: ModuleApi | undefined;
   readonly #nonces = new Map<string, number>();
+  #api: ModuleApi;
 
-  constructor(application: DeclaredModule, accounts: readonly string[], revision: number) {
+  constructor(application: DeclaredModule, options: ChainOptions) {
     this.#api = application.state.api;
-    this.model = createModel(application, accounts, revision);
+    this.#next = options.next?.state.api;
+    this.model = WATCHDOG.watch(() => createModel(application, options));
   }
 
   execute({ timeMs, operations }: ProbeBlock): void {
-    const height = Height.of(this.model.height + 1);
-    const payloads = operations.map(({ sender, operation, input }) => {
-      const nonce = this.#nonces.get(sender) ?? 0;
-      this.#nonces.set(sender, nonce + 1);
-      return { chainId: CHAIN_ID, sender, nonce, expiryHeight: height, feeMax: FUNDS, operations: slotsOf(this.#api, operation, input) };
-    });
-    this.model.execute({ height, timeMs, payloads });
+    this.#executeSlots(
+      timeMs,
+      operations.map(({ sender, operation, input }) => ({ sender, slots: slotsOf(this.#api, operation, input) })),
+    );
   }
 
   /** Returns the model after the last block, or after the first with a finding. */
   run(heights: number, blockAt: (height: number) => ProbeBlock): LedgerModel {
-    const { kernel } = this.model;
-    kernel.determinism.withLateReplays(() => {
-      for (let height = 1; height <= heights && kernel.finding === undefined; height++) this.execute(blockAt(height));
-    });
+    this.model.kernel.determinism.withLateReplays(() => WATCHDOG.watchSteps(this.#blocks(heights, blockAt)));
     return this.model;
+  }
+
+  /** The counterexample must have passed `findCounterexampleError`. */
+  runListed({ blocks: listed }: Counterexample): LedgerModel {
+    const blocks = listed.map(({ timeMs, operations }) => ({
+      timeMs,
+      operations: operations.map(({ sender, operation, input }) => {
+        return { sender: sender as AccountId, operation, input: (this.#api.operations[operation] as Layout).schema.read(input) as Values };
+      }),
+    }));
+    return this.run(blocks.length, (height) => blocks[height - 1] as ProbeBlock);
+  }
+
+  /** DM14: one block with the plan for the next version, and one in which it takes effect. Returns false if the kernel refused it.
+   *  If the migration fails, the kernel has a finding. */
+  upgrade(): boolean {
+    const [{ model }, next] = [this, this.#next];
+    assert(next !== undefined, "the chain knows the next version");
+    const plan = { name: "probe", sequence: 1, height: model.height + 2, modules: [plannedModuleOf(next)] };
+    const slots = planOperations({ plan, signatures: [{ publicKey: VALIDATOR.ed25519PublicKey, signature: new Uint8Array(64) }] });
+    WATCHDOG.watch(() => {
+      this.#executeSlots(model.timeMs + 1, [{ sender: SENDERS[0] as AccountId, slots }]);
+      this.#executeSlots(model.timeMs + 1, []);
+    });
+    if (model.kernel.log.api?.version !== next.version) return false;
+    this.#api = next;
+    return true;
+  }
+
+  *#blocks(heights: number, blockAt: (height: number) => ProbeBlock): Generator<void> {
+    for (let height = 1; height <= heights && this.model.kernel.finding === undefined; height++) yield this.execute(blockAt(height));
+  }
+
+  #executeSlots(timeMs: number, transactions: readonly { readonly sender: AccountId; readonly slots: readonly Operation[] }[]): void {
+    const height = Height.of(this.model.height + 1);
+    const payloads = transactions.map(({ sender, slots }) => {
+      const nonce = this.#nonces.get(sender) ?? 0;
+      this.#nonces.set(sender, nonce + 1);
+      return { chainId: CHAIN_ID, sender, nonce, expiryHeight: height, feeMax: FUNDS, operations: slots };
+    });
+    this.model.execute({ height, timeMs, payloads });
   }
 }
 
@@ -77,7 +129,7 @@ export const unwatched = (application: DeclaredModule): DeclaredModule => ({ ...
 
 /** DM1: its inputs come from the field types alone. */
 export function runDrawnChain(application: DeclaredModule, stream: Stream, revision: number): LedgerModel {
-  const chain = new ProbeChain(application, SENDERS, revision);
+  const chain = new ProbeChain(application, { accounts: SENDERS, revision });
   const layouts = Object.values(application.state.api.operations);
   const sampleValues = createValueSampler({ stream, accounts: SENDERS, now: () => chain.model });
   const draw = (): WorkloadOperation => {
@@ -92,18 +144,12 @@ export function runDrawnChain(application: DeclaredModule, stream: Stream, revis
 
 /** The counterexample must have passed `findCounterexampleError`. */
 export function runListedChain(application: DeclaredModule, counterexample: Counterexample): LedgerModel {
-  const { api } = application.state;
-  const blocks = counterexample.blocks.map(({ timeMs, operations }) => ({
-    timeMs,
-    operations: operations.map(({ sender, operation, input }) => {
-      return { sender: sender as AccountId, operation, input: (api.operations[operation] as Layout).schema.read(input) as Values };
-    }),
-  }));
-  const chain = new ProbeChain(application, fundedIn(counterexample), counterexample.revision ?? 0);
-  return chain.run(blocks.length, (height) => blocks[height - 1] as ProbeBlock);
+  return new ProbeChain(application, { accounts: fundedIn(counterexample), revision: counterexample.revision ?? 0 }).runListed(
+    counterexample,
+  );
 }
 
-function createModel(application: DeclaredModule, accounts: readonly string[], revision: number): LedgerModel {
+function createModel(application: DeclaredModule, { accounts, revision, next }: ChainOptions): LedgerModel {
   const assets = [FEE_ASSET, SECOND_ASSET];
   const genesis = {
     name: "probe",
@@ -111,11 +157,12 @@ function createModel(application: DeclaredModule, accounts: readonly string[], r
     timeMs: START_MS,
     epoch: 0,
     parameters: chainParametersOf({ protocol: DEFAULT_PROTOCOL }),
-    validators: [],
+    validators: next === undefined ? [] : [VALIDATOR],
     assets: assets.map((asset) => ({ asset, decimals: 0, issuer: ISSUER })),
     balances: assets.flatMap((asset) => accounts.map((account) => ({ account, asset, amount: FUNDS }))),
     plan: { name: "probe", sequence: 0, height: 0, modules: [plannedModuleOf(application.state.api)] },
   } as unknown as Genesis;
-  const modules = [...REVISIONS, application];
-  return new LedgerModel({ genesis: withRevision(genesis, revision), chainId: CHAIN_ID, limits: LEDGER_LIMITS, modules });
+  const modules = [...REVISIONS, application, ...(next === undefined ? [] : [next])];
+  const verifyEd25519 = (): boolean => true;
+  return new LedgerModel({ genesis: withRevision(genesis, revision), chainId: CHAIN_ID, limits: LEDGER_LIMITS, modules, verifyEd25519 });
 }

@@ -9,7 +9,8 @@ import type { ModuleFailure } from "../../types/modules/event.ts";
 
 export interface TallySummary {
   /** By operation, then by result. A name that begins with `SEARCH` has the results in the search (DM10). One that begins with
-   *  `SOMETIMES` has the blocks that reached it, by "search" and "cluster" (DM12), and one with `QUERY` those after which it answered. */
+   *  `SOMETIMES` has the blocks that reached it, by "search" and "cluster" (DM12), and one with `QUERY` those after which it answered.
+   *  One with `MIGRATION` has the chains that were migrated, or those with rows in that table (DM14). */
   readonly results: Readonly<Record<string, Readonly<Record<string, number>>>>;
   /** One entry for each handler and place in the code, with the first message from there. */
   readonly thrown: readonly Readonly<Thrown>[];
@@ -33,6 +34,8 @@ export interface Tally {
   addThrow(handler: string, error: unknown): void;
   /** Adds a failure that a real ledger has reported. */
   addFailure(failure: ModuleFailure): void;
+  /** DM14: what was counted for this module so far belongs to a version that is replaced, and says nothing about the next. */
+  setAside(api: Pick<ModuleApi, "name" | "version">): void;
   /** Adds what another tally has counted, as that of one run on another thread. */
   add(other: TallySummary): void;
   summary(): TallySummary;
@@ -41,6 +44,7 @@ export interface Tally {
 export const SEARCH = "(search) ";
 export const SOMETIMES = "(sometimes) ";
 export const QUERY = "(query) ";
+export const MIGRATION = "(migration) ";
 
 const THROWN_MAX = 32;
 const MESSAGE_LENGTH_MAX = 500;
@@ -78,6 +82,7 @@ export function createTally(): Tally {
     addFailure({ module, handler, message, abort }) {
       addThrow(`${module}.${handler}`, Object.assign(new Error(message.split("\n")[0]), { stack: message }), abort?.result);
     },
+    setAside: (api) => setAside(api, { results, thrown }),
     add(other) {
       for (const [operation, added] of Object.entries(other.results)) {
         const counts = countsOf(operation);
@@ -99,16 +104,47 @@ export function createTally(): Tally {
   };
 }
 
+function setAside(
+  { name, version }: Pick<ModuleApi, "name" | "version">,
+  { results, thrown }: { readonly results: Map<string, Map<string, number>>; readonly thrown: Map<string, Thrown> },
+): void {
+  const prefix = `(version ${version}) `;
+  for (const [row, counts] of [...results].filter(([each]) => each.startsWith(`${name}.`))) {
+    if (counts.size > 0) results.set(`${prefix}${row}`, counts);
+    results.delete(row);
+  }
+  for (const [key, entry] of [...thrown].filter(([each]) => each.startsWith(`${name}.`))) {
+    thrown.set(`${prefix}${key}`, { ...entry, handler: `${prefix}${entry.handler}` });
+    thrown.delete(key);
+  }
+}
+
 interface Counted {
   readonly api: Pick<ModuleApi, "name" | "queries">;
   readonly chaos: DefinedChaos | undefined;
+  readonly isReplaced?: boolean | undefined;
+}
+
+type Version = (Pick<Counted, "isReplaced"> & { readonly api: ModuleApi }) | undefined;
+
+/** Call after each block, with the application's active version before and after it. */
+export function noteUpgrade(tally: Tally | undefined, { before, after }: Readonly<Record<"before" | "after", Version>>): void {
+  if (before?.isReplaced !== true || after === undefined || after.api === before.api) return;
+  tally?.setAside(before.api);
+  tally?.expect(after.api);
 }
 
 /** The names of a block's `sometimes` and queries. */
 type Reached = Readonly<Record<"reached" | "answered", readonly string[]>>;
 
 /** For each block of an application. It also lists the `sometimes` that the block has not reached, and the queries that have not answered. */
-export function addReached(tally: Tally | undefined, { api, chaos }: Counted, { reached, answered }: Reached, where = "cluster"): void {
+export function addReached(
+  tally: Tally | undefined,
+  { api, chaos, isReplaced }: Counted,
+  { reached, answered }: Reached,
+  where = "cluster",
+): void {
+  if (isReplaced === true) return;
   const add = (prefix: string, declared: object, found: readonly string[]): void => {
     for (const name of Object.keys(declared)) {
       const row = `${prefix}${api.name}.${name}`;
@@ -138,7 +174,7 @@ export function describeTally({ results, thrown }: TallySummary): readonly strin
   const names = Object.keys(results);
   if (names.length === 0) return [];
   const width = Math.max(...names.map((name) => name.length));
-  const rankOf = (name: string): number => [SEARCH, SOMETIMES, QUERY].findIndex((prefix) => name.startsWith(prefix));
+  const rankOf = (name: string): number => [SEARCH, SOMETIMES, QUERY, MIGRATION].findIndex((prefix) => name.startsWith(prefix));
   const sorted = Object.entries(results).toSorted(([left], [right]) => rankOf(left) - rankOf(right));
   const rows = sorted.map(([name, counts]) => {
     const listed = Object.entries(counts).map(([result, count]) => `${result} ${count}`);
@@ -154,7 +190,9 @@ export function describeTally({ results, thrown }: TallySummary): readonly strin
 }
 
 const ROOT = dirname(dirname(import.meta.dirname));
-const KERNEL_FOLDERS = ["chaos", "simulator", "ledger", "types"].map((folder) => `${pathToFileURL(join(ROOT, folder)).href}/`);
+const KERNEL_FOLDERS = ["chaos", "simulator", "ledger", "types", "node/modules"].map(
+  (folder) => `${pathToFileURL(join(ROOT, folder)).href}/`,
+);
 
 const stackOf = (error: unknown): string => (error instanceof Error ? (error.stack ?? "") : "");
 

@@ -14,7 +14,7 @@ import { transferTo } from "../workload/sending.ts";
 import { ApplicationClients } from "./application/clients.ts";
 import { actorsFrom, Clients } from "./clients.ts";
 import { applicationsAmong, choicesOf, type DeclaredHooks, findChosen, plannedModulesOf, plannedStepOf } from "./declared.ts";
-import { startPlanWorkload } from "./plan_workload.ts";
+import { type PlanWorkload, startPlanWorkload } from "./plan_workload.ts";
 import { createOperationDrawer } from "./random_operations.ts";
 import { longOperationOf, slotsOf } from "./slots.ts";
 
@@ -30,6 +30,7 @@ const SEALED_CHANCE = 0.5;
 const SEALED_SLOTS_MAX = 256;
 /** The chance that an operation is for any version that the scenario names, active or not. */
 const ANY_VERSION_CHANCE = 0.1;
+const TRANSACTIONS_AFTER_UPGRADE = 16;
 
 export function declaredGenesis(keys: Keys, modules: readonly DeclaredHooks[]): ModuleGenesis | undefined {
   const { modules: plan } = keys.scenario;
@@ -56,7 +57,8 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
   const drawer = createOperationDrawer({ stream, accounts, now });
   const ofApplication = new ApplicationClients(context, { accounts, stream, timeMs: () => timeMs });
   const plannedOf = (step: UpgradeStep) => plannedStepOf(step, context, modules);
-  const plans = startPlanWorkload(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS });
+  const offerOf = applications.length === 0 ? undefined : (slots: readonly Operation[]) => clients.feeOf(slots);
+  const plans = startPlanWorkload(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS, offerOf });
   const named = apisOf(choicesOf(plan), modules);
   const gasStream = createStream(context.scenario.seed, "gas slots");
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
@@ -84,14 +86,36 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
     if (clients.hasRoom) send(atUs);
   }
 
-  if (plan.perSecond > 0 && named.length > 0) clients.after(0, meanUs, act);
+  const hasLoad = plan.perSecond > 0 && named.length > 0;
+  if (hasLoad) clients.after(0, meanUs, act);
+  const aroundUpgrade =
+    hasLoad && applications.length > 1 ? sendAroundUpgrade(context, { plans, name: applications[0]?.api.name, send }) : undefined;
   return {
     observe(event) {
       if (event.type === "saved") timeMs = Math.max(timeMs, event.durable.blocks.at(-1)?.block.header.timeMs ?? 0);
       plans.observe(event);
+      aroundUpgrade?.(event.atUs);
     },
     readNodes: (nodes) => Promise.resolve(ofApplication.readNodes(nodes)),
     outstanding: plans.outstanding,
+  };
+}
+
+/** DM14: an application's upgrade may be due only after the load has ended. So each block until then gets a transaction, since an idle
+ *  chain is slow, and the new version gets some at once. Call the result after each trace event. */
+function sendAroundUpgrade(
+  { workload: { simulatedClient }, endsAtUs }: WorkloadContext,
+  { plans, name, send }: { readonly plans: PlanWorkload; readonly name: string | undefined; readonly send: (atUs: number) => void },
+): (atUs: number) => void {
+  const activeChoice = (): ModuleChoice | undefined => plans.active().find((choice) => choice.name === name);
+  let active = activeChoice();
+  let height = 0;
+  return (atUs) => {
+    const isWaiting = simulatedClient.finalHeight > height && atUs >= endsAtUs() && plans.outstanding().length > 0;
+    const count = activeChoice() !== active ? TRANSACTIONS_AFTER_UPGRADE : Number(isWaiting);
+    active = activeChoice();
+    height = simulatedClient.finalHeight;
+    for (let sent = 0; sent < count; sent++) simulatedClient.later(atUs, () => send(atUs));
   };
 }
 

@@ -1,10 +1,10 @@
 /** VD3 Each operation of an application, and each other kind that was sent, succeeds at least once. Otherwise the run says nothing about
- *  its handler. DM12 Each `sometimes` of an application is reached. DM6 Each of its queries answers. All follow from a tally alone, which
- *  may be the sum of many runs. */
+ *  its handler. DM12 Each `sometimes` of an application is reached. DM6 Each of its queries answers. DM14 Its migration meets rows. All
+ *  follow from a tally alone, which may be the sum of many runs. */
 
 import type { LoadedChoice } from "../modules/choice.ts";
 import type { ModuleOptions } from "../modules/choice_options.ts";
-import { QUERY, SEARCH, SOMETIMES, type TallySummary } from "../modules/tally.ts";
+import { MIGRATION, QUERY, SEARCH, SOMETIMES, type TallySummary } from "../modules/tally.ts";
 import { type Check, checkOf } from "./verdict.ts";
 
 /** The result of an operation whose handler threw. */
@@ -32,6 +32,9 @@ export function checkOperations(tally: Tallied, required: readonly string[], app
       return `no block reached ${names}. ${HOW_TO_REACH}`;
     }),
     ...checkReached(rowsWith(QUERY, tally), { name: "queries", unit: "queries" }, (names) => `${names} never answered. ${HOW_TO_ANSWER}`),
+    ...checkReached(rowsWith(MIGRATION, tally), { name: "migration", unit: "migrations and migrated tables" }, (names) => {
+      return `${names} had no rows when the migration ran. ${HOW_TO_REACH}`;
+    }),
   ];
 }
 

@@ -9,6 +9,7 @@ import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, TransactionHash } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
+import { withReplaced } from "../modules/application/replaced.ts";
 import { hasMovingPrices, hasPrivileged, isCombined, needsLegacy, readsValidators } from "../modules/declared.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt } from "./ledger_model_records.ts";
@@ -16,7 +17,8 @@ import { type AuditedRun, firstDefined, type ModelHooks } from "./module_model.t
 import { type AuditedGroup, type AuditedTransaction, KEYGEN_RECEIPT, type Predictor } from "./prediction.ts";
 import { ReplayPredictor } from "./replay_predictor.ts";
 
-export function createPredictor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun): Predictor {
+export function createPredictor(genesis: Genesis, given: readonly ModelHooks[], run: AuditedRun): Predictor {
+  const modules = withReplaced(run.scenario, given);
   const { chainId } = run.cluster;
   if (genesis.application === "null") return nullPredictor(chainId, NULL_TAGS[finalityOf(genesis)]);
   if (

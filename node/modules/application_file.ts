@@ -13,6 +13,8 @@ import { declarationFromJson, declarationToJson } from "../../types/modules/decl
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { isApplicationFile } from "./application_option.ts";
+import { hangExitObserver } from "./hang_exit.ts";
+import { type CallObserver, observedHandlers } from "./observed_handlers.ts";
 import { describeLoadError, importFile, isFile } from "./user_file.ts";
 
 export interface ApplicationEntry {
@@ -32,8 +34,15 @@ export interface LoadedApplication extends ApplicationEntry {
   readonly exports: Readonly<Record<string, unknown>>;
 }
 
-/** Each value of `copy` evaluates the file anew, with top-level variables of its own. Throws CommandFailure "usage". */
-export async function loadApplication(path: string, { copy }: { readonly copy?: number } = {}): Promise<LoadedApplication> {
+export interface LoadOptions {
+  /** Each value evaluates the file anew, with top-level variables of its own. */
+  readonly copy?: number;
+  /** Runs each call of the application's functions. */
+  readonly observe?: CallObserver | undefined;
+}
+
+/** Throws CommandFailure "usage". */
+export async function loadApplication(path: string, { copy, observe = hangExitObserver() }: LoadOptions = {}): Promise<LoadedApplication> {
   const file = resolve(path);
   const fail = (message: string, cause?: unknown) => new CommandFailure("usage", `--application ${file}: ${message}`, { cause });
   if (!isApplicationFile(file)) throw fail("expected a file that ends in .ts, .mts, .js or .mjs");
@@ -61,7 +70,10 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
   };
   const { application = exports.default, states } = exports;
   const versions = isApplication(application)
-    ? versionsOf(application).map((version) => entryOf(applicationState(version, version.handlers), version))
+    ? versionsOf(application).map((given) => {
+        const version = observe === undefined ? given : { ...given, handlers: observedHandlers(given.name, given.handlers, observe) };
+        return entryOf(applicationState(version, version.handlers), version);
+      })
     : statesOf(states).map((state) => entryOf(state));
   const newest = versions.at(-1);
   if (newest !== undefined) return { ...newest, versions, exports };
@@ -89,9 +101,10 @@ interface ListedApi {
 export async function withApplication<Entry extends { readonly api: ListedApi }>(
   modules: readonly Entry[],
   file: string | undefined,
+  options: LoadOptions = {},
 ): Promise<readonly (Entry | ApplicationEntry)[]> {
   if (file === undefined) return modules;
-  const { api, versions } = await loadApplication(file);
+  const { api, versions } = await loadApplication(file, options);
   const isReplaced = ({ name, id, needs = [] }: ListedApi): boolean => name === api.name || id === api.id || needs.some(isReplaced);
   const clash = modules.find((entry) => (entry.api.id ?? 0) <= FIXED_ID_MAX && isReplaced(entry.api))?.api;
   if (clash === undefined) return [...modules.filter((entry) => !isReplaced(entry.api)), ...versions];

@@ -135,7 +135,8 @@ function sourceOf(source: ScenarioOptions["scenario"], { modules }: ChaosRunOpti
 
 /** Random operations would change the state behind the history's back, so there are none. */
 function withClients(given: Scenario, options: ChaosRunOptions): Scenario {
-  const { modules, ...scenario } = withChosen(given, { ...options, builderFile: undefined });
+  const workload = { ...given.workload, hasOutsideClients: true } as const;
+  const { modules, ...scenario } = withChosen({ ...given, workload }, { ...options, builderFile: undefined });
   const obstacles = [
     scenario.workload.consistency !== undefined && "workload.consistency, which has clients of its own",
     scenario.expectSpeed !== undefined && "expectSpeed, which runs the scenario twice",
@@ -143,6 +144,5 @@ function withClients(given: Scenario, options: ChaosRunOptions): Scenario {
   ];
   const obstacle = obstacles.find((each) => each !== false);
   if (obstacle !== undefined) throw usageFailure(`clients do not go with ${obstacle}`);
-  const workload = { ...scenario.workload, hasOutsideClients: true } as const;
-  return { ...scenario, workload, ...(modules && { modules: { ...modules, perSecond: 0 } }) };
+  return { ...scenario, ...(modules && { modules: { ...modules, perSecond: 0 } }) };
 }

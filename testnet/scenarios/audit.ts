@@ -5,6 +5,7 @@ import type { CheckedCluster, Invariant, Violation } from "../../chaos/checks/ch
 import { decisiveOf, NEVER_EVEN_IN_A_BREAK } from "../../chaos/checks/expectation.ts";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import type { Tally } from "../../chaos/modules/tally.ts";
+import { Hang, Stall, WATCHDOG } from "../../chaos/modules/watchdog.ts";
 import { describeTraceEvent } from "../../chaos/report/describe_event.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import type { TraceEvent, TraceEventType } from "../../chaos/trace/events.ts";
@@ -122,10 +123,23 @@ export async function createAudit(options: AuditOptions): Promise<Audit> {
   let events = 0;
   let isCatchingUp = false;
   let firstAskedUs: number | undefined;
+  /** DM13: the checkers cannot go on after it. */
+  let interruption: Hang | Stall | undefined;
+  const isWhole = (): boolean => reader.isWhole && interruption === undefined;
 
   /** Returns false if the deadline came first. */
   function readUntil(untilUs: number, deadlineMs = Number.POSITIVE_INFINITY): boolean {
-    if (!reader.isWhole) return true;
+    try {
+      return !isWhole() || WATCHDOG.watchSteps(readEvents(untilUs, deadlineMs));
+    } catch (error) {
+      if (!(error instanceof Hang || error instanceof Stall)) throw error;
+      interruption = error;
+      for (const finding of findHang(interruption)) options.onFinding?.(finding);
+      return true;
+    }
+  }
+
+  function* readEvents(untilUs: number, deadlineMs: number): Generator<void, boolean> {
     for (const traceEvent of reader.read(untilUs)) {
       if (TOLD.includes(traceEvent.type)) told?.write(eventToText(traceEvent));
       checker.observe(traceEvent);
@@ -136,6 +150,7 @@ export async function createAudit(options: AuditOptions): Promise<Audit> {
       }
       events++;
       if (performance.now() > deadlineMs) return false;
+      yield;
     }
     return true;
   }
@@ -163,7 +178,7 @@ export async function createAudit(options: AuditOptions): Promise<Audit> {
       // On a slow machine the checkers never reach the present while the clients send, and they need not.
       const isRead = readUntil(firstAskedUs - WRITTEN_US, deadlineMs);
       if (isRead) readUntil(nowUs() - WRITTEN_US, deadlineMs);
-      return reader.isWhole && (!isRead || checker.participation.isAwaiting());
+      return isWhole() && (!isRead || checker.participation.isAwaiting());
     },
     exempt({ taken, down }) {
       checker.participation.exempt(taken);
@@ -175,15 +190,24 @@ export async function createAudit(options: AuditOptions): Promise<Audit> {
       // events than are read.
       const endUs = Math.min(nowUs(), untilUs);
       readUntil(endUs);
-      const { isWhole } = reader;
-      if (isWhole) checker.finish(endUs, unjudged);
-      const incomplete = isWhole ? undefined : NOT_ALL_CHECKED;
-      const allJudged = checkOf({ name: "allJudged", count: events, unit: "trace events", incomplete, isRequired: true });
-      const checks = [...checker.checks(incomplete && "only a part of the trace was read"), allJudged];
-      return { facts: events, builtBlocks: built.count, isWhole, findings: findingsOf(checker, options), checks, guilty: checker.offences };
+      if (isWhole()) checker.finish(endUs, unjudged);
+      const checks = checksOf(checker, events, isWhole() ? undefined : whyIncomplete(interruption));
+      const findings = [...findHang(interruption), ...findingsOf(checker, options)];
+      return { facts: events, builtBlocks: built.count, isWhole: isWhole(), findings, checks, guilty: checker.offences };
     },
     close: () => told?.close(),
   };
+}
+
+const findHang = (interruption: Hang | Stall | undefined): readonly Finding[] =>
+  interruption instanceof Hang ? [{ invariant: "application", kind: "safety", validators: [], detail: interruption.message }] : [];
+
+const whyIncomplete = (interruption: Hang | Stall | undefined): string =>
+  interruption instanceof Hang ? "the checkers ended at a call that did not return" : (interruption?.message ?? NOT_ALL_CHECKED);
+
+function checksOf(checker: TraceChecker, events: number, incomplete: string | undefined): readonly Check[] {
+  const allJudged = checkOf({ name: "allJudged", count: events, unit: "trace events", incomplete, isRequired: true });
+  return [...checker.checks(incomplete && "only a part of the trace was read"), allJudged];
 }
 
 async function checkerOf(options: AuditOptions, onViolation: (violation: Violation) => void): Promise<TraceChecker> {

@@ -8,6 +8,7 @@ import { LedgerMonitor } from "../../chaos/modules/application/ledger_monitor.ts
 import type { Counterexample } from "../../chaos/modules/counterexample.ts";
 import { declaresChecks } from "../../chaos/modules/declared.ts";
 import { createTally, type Tally, type TallySummary } from "../../chaos/modules/tally.ts";
+import { Hang, Stall, WATCHDOG } from "../../chaos/modules/watchdog.ts";
 import { checkOperations } from "../../chaos/verdict/operations.ts";
 import { type Check, checkOf, withViolations } from "../../chaos/verdict/verdict.ts";
 import { createRpc } from "../../client/rpc.ts";
@@ -73,17 +74,23 @@ const RESPONSE_BYTES_MAX = 16 * BLOCK_BYTES_MAX;
 
 export async function startApplicationAudit(options: AuditOptions): Promise<ApplicationAudit> {
   const { files, modules, applicationFile } = options;
-  const entries = await withApplication(entriesOf(modules), applicationFile);
+  const observe = applicationFile === undefined ? undefined : WATCHDOG.observer();
+  const entries = await withApplication(entriesOf(modules), applicationFile, { observe });
   const proofVerifiers = createVerifiers(await loadNodeParts(entries));
   const chain = chainOf(files.genesis, await readConfig(files.validators[0]?.configPath ?? ""), entries);
   const violations: NamedViolation[] = [];
   const audit = auditWith(({ invariant, detail }, height) => {
     violations.push({ invariant, kind: "safety", detail: `At height ${height}, ${detail}` });
   });
-  const replayer = await openReplayer({ ...chain, proofVerifiers }, audit);
+  // The validators have run the handlers and hooks of each block, but no invariant (DM13).
+  const watchedAudit: typeof audit = (...parts) => {
+    const check = audit(...parts);
+    return () => WATCHDOG.watch(check);
+  };
+  const replayer = await openReplayer({ ...chain, proofVerifiers }, watchedAudit);
   const application = applicationFile === undefined ? undefined : await loadApplication(applicationFile);
   const monitored = application === undefined ? [] : await loadMonitored(application);
-  const monitor = new LedgerMonitor(replayer.ledger, monitored, files.genesis);
+  const monitor = WATCHDOG.watch(() => new LedgerMonitor(replayer.ledger, monitored, files.genesis));
   const tally = options.tally ?? createTally();
   const follower = new Follower(options, { replayer, application, chaos: monitored.at(-1)?.chaos, monitor, tally, violations });
   const following = follower.follow();
@@ -123,6 +130,7 @@ class Follower {
   #executedAtMs = 0;
   #lastError = "no validator serves";
   #turn = 0;
+  #isStalled = false;
 
   constructor(options: AuditOptions, parts: FollowerParts) {
     this.#options = options;
@@ -141,7 +149,7 @@ class Follower {
       const blocks = await this.#fetch();
       let restAtMs = performance.now() + SLICE.workMs;
       for (const block of blocks) {
-        if (!this.#isOver()) await this.#execute(block);
+        if (!this.#isOver()) await this.#execute(block).catch((error: unknown) => this.#noteInterruption(error));
         if (performance.now() < restAtMs) continue;
         await (this.#goal === undefined ? sleep(SLICE.restMs) : nextTurn());
         restAtMs = performance.now() + SLICE.workMs;
@@ -157,7 +165,8 @@ class Follower {
     const { replayer, application, chaos, monitor, violations } = this.#parts;
     const [{ height }, goal] = [replayer.ledger, this.#goal?.height];
     const why = goal === undefined || violations.length > 0 ? "the run ended early" : this.#lastError;
-    const incomplete = height >= (goal ?? Infinity) ? undefined : `only the blocks up to height ${height} were audited: ${why}`;
+    const incomplete =
+      height >= (goal ?? Infinity) && !this.#isStalled ? undefined : `only the blocks up to height ${height} were audited: ${why}`;
     const audited = { count: height, unit: "audited blocks", incomplete, isRequired: true };
     const handlers = application?.application?.handlers;
     const declares = handlers !== undefined && declaresChecks({ handlers: { original: handlers }, chaos });
@@ -183,8 +192,16 @@ class Follower {
     ];
   }
 
+  /** DM13: the ledger cannot go on after it. */
+  #noteInterruption(error: unknown): void {
+    if (!(error instanceof Hang || error instanceof Stall)) throw error;
+    if (error instanceof Hang) this.#parts.violations.unshift({ invariant: "application", kind: "safety", detail: error.message });
+    this.#isStalled = error instanceof Stall;
+    this.#lastError = error.message;
+  }
+
   #isOver(): boolean {
-    if (this.#parts.violations.length > 0) return true;
+    if (this.#parts.violations.length > 0 || this.#isStalled) return true;
     if (this.#goal === undefined) return false;
     const [{ height = 0, atMs }, nowMs] = [this.#goal, runningMs()];
     if (nowMs - atMs > FINISH.msMax) this.#lastError = `the rest would take more than ${FINISH.msMax / 1_000} s`;
@@ -217,7 +234,7 @@ class Follower {
     }
     if (executed === undefined) return;
     const isOfThisRun = height > this.#options.heightBefore;
-    monitor.follow(executed, isOfThisRun ? this.#tally : undefined);
+    WATCHDOG.watch(() => monitor.follow(executed, isOfThisRun ? this.#tally : undefined));
     if (monitor.finding !== undefined) violations.unshift({ invariant: "application", kind: "safety", detail: monitor.finding });
     if (!isOfThisRun) return;
     for (const failure of executed.result.moduleFailures ?? []) this.#tally.addFailure(failure);

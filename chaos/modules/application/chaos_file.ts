@@ -5,8 +5,10 @@ import { pathToFileURL } from "node:url";
 import type { DefinedChaos } from "../../../ledger/modules/chaos_definition.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import type { LoadedApplication } from "../../../node/modules/application_file.ts";
+import { allObserved, observed } from "../../../node/modules/observed_handlers.ts";
 import { describeLoadError, importFile, isFile } from "../../../node/modules/user_file.ts";
 import { isRecord } from "../../../types/modules/declaration_check.ts";
+import { WATCHDOG } from "../watchdog.ts";
 import type { MonitoredApplication } from "./monitor.ts";
 
 const EXPECTED = "write: export const chaos = defineChaos(application, { … })";
@@ -18,7 +20,7 @@ export async function loadMonitored(loaded: LoadedApplication): Promise<readonly
     if (!isFile(beside)) return [];
     throw new CommandFailure("usage", `${beside}: it needs defineApplication, and ${loaded.file} exports states; remove or rename it`);
   }
-  const chaos = await loadChaos(loaded);
+  const chaos = observedChaos(await loadChaos(loaded));
   return loaded.versions.map(({ api }) => ({ api, chaos: api.version === chaos?.application.version ? chaos : undefined }));
 }
 
@@ -38,6 +40,19 @@ async function loadChaos({ file, api, exports }: LoadedApplication): Promise<Def
   if (name !== api.name || version !== api.version)
     throw fail(`chaos is defined for version ${version} of "${name}", and not for version ${api.version} of "${api.name}"`);
   return chaos;
+}
+
+/** DM13: these functions may loop too. */
+function observedChaos(chaos: DefinedChaos | undefined): DefinedChaos | undefined {
+  if (chaos === undefined) return undefined;
+  const { name } = chaos.application;
+  const observe = WATCHDOG.observer();
+  return {
+    ...chaos,
+    workload: observed(`the workload of ${name}`, chaos.workload, observe),
+    properties: allObserved(`the property ${name}`, chaos.properties, observe),
+    sometimes: allObserved(`the function ${name}.sometimes`, chaos.sometimes, observe),
+  };
 }
 
 const besideOf = (file: string): string => file.replace(/\.m?[tj]s$/, ".chaos$&");

@@ -9,8 +9,15 @@ import { decodePayload } from "../../../types/modules/layout.ts";
 import { operationRunsOf } from "../../../types/modules/long_operation.ts";
 import { type ExecutedBlock, operationsOf } from "../../combined/operations.ts";
 import { OperationLog } from "../operation_log.ts";
-import { addReached, describeStack, type Tally } from "../tally.ts";
-import { ApplicationMonitor, describeHandlerThrow, describeHookAbort, type MonitoredApplication, type MonitoredBlock } from "./monitor.ts";
+import { addReached, describeStack, noteUpgrade, type Tally } from "../tally.ts";
+import {
+  ApplicationMonitor,
+  describeHandlerThrow,
+  describeHookAbort,
+  isExcused,
+  type MonitoredApplication,
+  type MonitoredBlock,
+} from "./monitor.ts";
 import { rowsOfLedger } from "./state.ts";
 
 const UNDONE = "linkedOperationFailed";
@@ -22,6 +29,8 @@ export class LedgerMonitor {
   readonly #ledger: Ledger;
   readonly #monitors: readonly ApplicationMonitor[];
   #logged: ModuleApi | undefined;
+  /** The version that was active after the last block. */
+  #version: MonitoredApplication | undefined;
 
   /** `ledger` is at its genesis. `applications` has an entry for each version. */
   constructor(ledger: Ledger, applications: readonly MonitoredApplication[], genesis: Genesis) {
@@ -30,6 +39,7 @@ export class LedgerMonitor {
     this.#ledger = ledger;
     this.#monitors = applications.map((application) => new ApplicationMonitor(application));
     for (const [monitor, active] of this.#active()) this.#note(monitor.follow(this.#blockOf(active, genesis.timeMs)).finding);
+    this.#version = this.#active()[0]?.[0].application;
   }
 
   /** Call after each block. */
@@ -44,9 +54,12 @@ export class LedgerMonitor {
       this.#record(active.api, operations);
       return { monitor, own: { ...this.#blockOf(active, block.timeMs), operations, events } };
     });
+    const before = this.#version;
+    this.#version = blocks[0]?.monitor.application;
+    noteUpgrade(tally, { before, after: this.#version });
     for (const { module, handler, message, abort } of result.moduleFailures ?? []) {
       const api = this.#monitors.find(({ application }) => application.api.name === module)?.application.api;
-      if (api === undefined) continue;
+      if (api === undefined || isExcused(this.#version, handler)) continue;
       if (abort?.part === "hook") this.#note(describeHookAbort(api, { hook: handler, reason: abort.result }));
       else this.#note(describeHandlerThrow(api, { handler, stack: describeStack(message) }, blocks[0]?.own.operations ?? []));
     }

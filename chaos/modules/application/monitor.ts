@@ -13,6 +13,8 @@ import { type CopiedState, copyOf, type Rows } from "./state.ts";
 export interface MonitoredApplication {
   readonly api: ModuleApi;
   readonly chaos: DefinedChaos | undefined;
+  /** DM14: the run upgrades from this version, so its mistakes are not reported. */
+  readonly isReplaced?: boolean | undefined;
 }
 
 export interface MonitoredBlock extends Pick<BlockChange, "operations" | "events"> {
@@ -46,7 +48,8 @@ export class ApplicationMonitor {
 
   constructor(application: MonitoredApplication) {
     this.application = application;
-    this.#queries = Object.values(application.api.queries).map((query) => ({ query, inputsOf: createQueryInputs(query) }));
+    const queries = application.isReplaced === true ? [] : Object.values(application.api.queries);
+    this.#queries = queries.map((query) => ({ query, inputsOf: createQueryInputs(query) }));
   }
 
   /** Call it for genesis too. The first block has no state before it, so only the queries are checked there. */
@@ -93,6 +96,10 @@ export class ApplicationMonitor {
     return { answered };
   }
 }
+
+/** DM14: whether the failure of this handler or hook is one of a replaced version. If `activate` of the next one fails, that is active too. */
+export const isExcused = (active: MonitoredApplication | undefined, handler: string): boolean =>
+  active?.isReplaced === true && handler !== "activate";
 
 /** `stack` is what `describeThrow` returns. `operations` are those of its block. */
 export function describeHandlerThrow(

@@ -11,6 +11,7 @@ import { withHostReads } from "../host_reads.ts";
 import type { ModuleFinding } from "../model_kernel.ts";
 import { ProbeChain, type ProbeTerms, SENDERS, unwatched } from "../probe_chain.ts";
 import { addSearched, createTally, type TallySummary } from "../tally.ts";
+import { WATCHDOG } from "../watchdog.ts";
 import { followPoints } from "./coverage.ts";
 import { deadlinesOf, numbersOf } from "./draws.ts";
 import type { FollowedBlock } from "./monitor.ts";
@@ -51,8 +52,12 @@ const HEIGHT_CHANCE = 0.03;
 const HEIGHTS_AHEAD_MAX = 32;
 const GAPS_MS = [10, 10, 100, 100, 1_000, 1_000, 60_000, 3_600_000, 86_400_000, 31 * 86_400_000];
 
-/** The application must have started on the model without a finding. Throws WorkloadError. */
-export function searchApplication(application: DeclaredModule, { seed, revision }: ProbeTerms): SearchResult {
+/** The application must have started on the model without a finding. Throws WorkloadError, Hang or Stall. */
+export const searchApplication = (application: DeclaredModule, terms: ProbeTerms): SearchResult =>
+  WATCHDOG.watchSteps(searchBlocks(application, terms));
+
+/** Yields after each block. */
+function* searchBlocks(application: DeclaredModule, { seed, revision }: ProbeTerms): Generator<void, SearchResult> {
   const stream = createStream(seed, "search");
   const tally = createTally();
   const corpus = new Map<string, Point>();
@@ -62,13 +67,14 @@ export function searchApplication(application: DeclaredModule, { seed, revision 
   while (finding === undefined && blocks < BLOCKS_MAX && blocks - newAt < QUIET_BLOCKS_MAX) {
     const sequence =
       corpus.size === 0 || stream.chance(FRESH_CHANCE) ? seedsOf(stream, 1 + FRESH_STEPS) : vary([...corpus.values()], stream);
-    const chain = new ProbeChain(unwatched(application), SENDERS, revision);
+    const chain = new ProbeChain(unwatched(application), { accounts: SENDERS, revision });
     const pointsOf = followPoints();
     const reached = new Map<string, number>();
     for (const [step, block] of runSteps(application, chain, sequence)) {
       blocks++;
       addSearched(tally, { api: application.state.api, chaos: application.chaos }, block);
       for (const point of pointsOf(block)) if (!reached.has(point)) reached.set(point, step);
+      yield;
     }
     finding = chain.model.kernel.finding;
     if (chain.model.height === 0) break;
@@ -81,7 +87,7 @@ export function searchApplication(application: DeclaredModule, { seed, revision 
   return { finding, kept, blocks, tally: tally.summary() };
 }
 
-const seedsOf = (stream: Stream, length: number): Sequence => Array.from({ length }, () => stream.uint32());
+export const seedsOf = (stream: Stream, length: number): Sequence => Array.from({ length }, () => stream.uint32());
 
 const merged = (known: Point | undefined, sequence: Sequence): Point => ({
   sequence: known === undefined || sequence.length < known.sequence.length ? sequence : known.sequence,
@@ -112,7 +118,11 @@ function vary(corpus: readonly Point[], stream: Stream): Sequence {
 }
 
 /** Yields each block with the number of its step, until there is a finding. */
-function* runSteps(application: DeclaredModule, chain: ProbeChain, [first = 0, ...steps]: Sequence): Generator<[number, FollowedBlock]> {
+export function* runSteps(
+  application: DeclaredModule,
+  chain: ProbeChain,
+  [first = 0, ...steps]: Sequence,
+): Generator<[number, FollowedBlock]> {
   const { api } = application.state;
   const { kernel } = chain.model;
   const ofChain = createStream(first, "");

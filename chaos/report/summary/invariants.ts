@@ -87,6 +87,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     broken: "A handler, hook or query threw, or an invariant or a property does not hold",
   },
   queries: { holds: "Each query of the application answered at least once.", broken: "A query never answered" },
+  migration: { holds: "The application's migration ran, with rows in each table that it copies.", broken: "A migration met no rows" },
   sometimes: { holds: "Each state that the application names under `sometimes` was reached.", broken: "A named state was not reached" },
   determinism: { holds: "A module's handlers depend only on their input and their tables.", broken: "A handler is not deterministic" },
   secrecy: {
