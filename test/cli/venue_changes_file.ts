@@ -20,6 +20,7 @@ keys: { signers: [one], delay: 1s }
 feeds:
   prices: { BTC/USD: { decimals: 2 }, SOL/USD: { decimals: 2 }, OLD/USD: { decimals: 2 }, TIN/USD: { decimals: 2 } }
 perpetuals:
+  margin: portfolio
   contracts: { BTC/USD: { tick: 0.5 }, SOL/USD: { tick: 0.01 }, OLD/USD: { tick: 0.01 }, TIN/USD: { tick: 0.01 } }
   feeTiers: [{ from: 5000, taker: 0.03%, maker: 0% }]
 maker: { capital: 50000 USD }
