@@ -34,6 +34,12 @@ export function ed25519PublicKeyOf(seed: Uint8Array): Uint8Array {
   return ed25519.getPublicKey(seed);
 }
 
+/** Whether some seed can have this public key. Fifteen of sixteen hashes are none. */
+export function isEd25519PublicKey(bytes: Uint8Array): boolean {
+  const point = parsePoint(bytes);
+  return point !== undefined && !point.is0() && point.isTorsionFree();
+}
+
 /** Diffie-Hellman between two signing keys: the encoding of 8·a·B, for the seed's scalar a and the other public key B. Hash it before use.
  *  Undefined if that key is no point or has a small order. */
 export function sharedSecretOf(seed: Uint8Array, publicKey: Uint8Array): Uint8Array | undefined {

@@ -102,7 +102,7 @@ export const CUSTOMER_COMMANDS: CommandTable = {
 async function keepExitAddress(own: Client, wallet: string): Promise<string | undefined> {
   const client = own.use(custody).custody;
   function advise(why: string): undefined {
-    warn(`The exit address is not set yet (${why}), so a wind-down would pay the venue's owner instead of you.`);
+    warn(`The exit address is not set yet (${why}), so in a wind-down you would need the account's key to claim.`);
     warn(`Once the deposit is credited, run this with the account's key: sealstone custody set-exit ${wallet}`);
   }
   try {

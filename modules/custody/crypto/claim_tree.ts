@@ -10,6 +10,8 @@ export interface ClaimLeaf {
   readonly account: string;
   readonly to: EvmAddress;
   readonly amount: bigint;
+  /** CU140: the account's id, if `account` is its changed key. It only helps to find the claim, and is not hashed. */
+  readonly signsFor?: string;
 }
 
 export interface ClaimTree {

@@ -21,7 +21,7 @@ import { deploy, EXIT_DELAY_MS, FUNDS, keyOf, openAnvil, signersOf, skip, TERMS,
 import { clientOn, openVenue } from "./evm_venue.ts";
 
 const ANN = idOf("ann");
-const [TO, EXIT] = ["c1", "c2"].map((byte) => `0x${byte.repeat(20)}`);
+const [TO, EXIT, THIRD] = ["c1", "c2", "c3"].map((byte) => `0x${byte.repeat(20)}`);
 const anvil = skip === false ? await openAnvil(t) : undefined;
 
 function commandsIn(t) {
@@ -168,7 +168,8 @@ t.test("CU121: after a false entry, the draft names the block before it", { skip
   t.equal((await draftWindDown(venue.chain.ledgerAt(heights[0]), venue.evm)).file.total, 150n * USD);
 });
 
-/** Runs a validator, on whose chain a customer deposits 100, sets its exit address, and withdraws 10 and 20. Only the 10 are paid. */
+/** Runs a validator, on whose chain a customer deposits 100, sets its exit address, and withdraws 10 and 20. Only the 10 are paid.
+ *  It also pays 0.5 to an account without an exit address. */
 async function deadChainOf(t, side, folder: string, { hasLies = false } = {}) {
   const section = `{ evmChainId: ${side.deployment.evmChainId}, contract: "${side.contract}", witnesses: ["${side.witnesses[0].address}"], dailyLimit: 1000 }`;
   writeFileSync(join(folder, "venue.yaml"), `validators: 1\nchain: { heartbeat: 200ms }\ncustody: ${section}\n`);
@@ -185,6 +186,9 @@ async function deadChainOf(t, side, folder: string, { hasLies = false } = {}) {
   const witness = clientOf(read(directory, "witness-1", "account.seed"));
   await witness.custody.report({ ...page, count: 0 });
   await client.custody.setExit(EXIT);
+  const seed = generateSeed();
+  await client.pay({ to: clientOf(seed).account, amount: "0.5", open: true });
+  writeFileSync(join(folder, "payee.seed"), Buffer.from(seed).toString("hex"));
   const { height } = await client.custody.status();
   const { id } = await client.custody.withdraw({ to: TO, amount: "10" });
   await client.custody.withdraw({ to: TO, amount: "20" });
@@ -200,50 +204,50 @@ async function deadChainOf(t, side, folder: string, { hasLies = false } = {}) {
   return { config, data: resolve(home, JSON.parse(read(config)).dataDirectory), height, account: client.account };
 }
 
-t.test(
-  "CU68, CU69, CU72: with all validators gone, a backup gives the owner's root, and the claims empty the contract",
-  { skip },
-  async (t) => {
-    const { folder, run, refused, key, own } = commandsIn(t);
-    const side = await deploy(anvil, { witnessCount: 1 });
-    const { config, data, height, account } = await deadChainOf(t, side, folder);
-    const [stale, file, backup, restored] = ["stale.json", "claims.json", "backup", "restored"].map((name) => join(folder, name));
-    const windDown = ["wind-down", "--config", config];
-    t.hasStrict(await run(...windDown, "--height", `${height}`, "--out", stale), { height, total: "90", shortfall: "0" });
-    await refused(/ends at height/, ...windDown, "--height", "999999");
-    await side.deposit(ANN, 7n * USD);
-    await refused(/log has changed/, "owner", "wind-down", stale);
-    const drafted = await run(...windDown, "--out", file);
-    t.hasStrict(drafted, { total: "97", shortfall: "0", proposal: "none" });
-    await own(side, "wind-down", file);
+t.test("CU68, CU69, CU72: with all validators gone, a backup gives the owner's root, and each claim is paid", { skip }, async (t) => {
+  const { folder, run, refused, key, own } = commandsIn(t);
+  const side = await deploy(anvil, { witnessCount: 1 });
+  const { config, data, height, account } = await deadChainOf(t, side, folder);
+  const [stale, file, backup, restored] = ["stale.json", "claims.json", "backup", "restored"].map((name) => join(folder, name));
+  const windDown = ["wind-down", "--config", config];
+  t.hasStrict(await run(...windDown, "--height", `${height}`, "--out", stale), { height, total: "90", shortfall: "0" });
+  await refused(/ends at height/, ...windDown, "--height", "999999");
+  await side.deposit(ANN, 7n * USD);
+  await refused(/log has changed/, "owner", "wind-down", stale);
+  const drafted = await run(...windDown, "--out", file);
+  t.hasStrict(drafted, { total: "97", shortfall: "0", proposal: "none" });
+  await own(side, "wind-down", file);
 
-    await runSealstone("store", "backup", data, backup);
-    await runSealstone("store", "restore", backup, restored);
-    const copy = join(folder, "copy.json");
-    writeFileSync(
-      copy,
-      JSON.stringify({
-        genesis: resolve(config, "..", JSON.parse(readFileSync(config, "utf8")).genesis),
-        dataDirectory: restored,
-        keyFile: "none",
-        rpc: { port: 0 },
-        listen: ["/ip4/127.0.0.1/tcp/0"],
-      }),
-    );
-    t.same(await run("wind-down", "--config", copy), { ...drafted, proposal: "same" });
-    await refused(/other claims/, ...windDown, "--height", `${height}`);
+  await runSealstone("store", "backup", data, backup);
+  await runSealstone("store", "restore", backup, restored);
+  const copy = join(folder, "copy.json");
+  writeFileSync(
+    copy,
+    JSON.stringify({
+      genesis: resolve(config, "..", JSON.parse(readFileSync(config, "utf8")).genesis),
+      dataDirectory: restored,
+      keyFile: "none",
+      rpc: { port: 0 },
+      listen: ["/ip4/127.0.0.1/tcp/0"],
+    }),
+  );
+  t.same(await run("wind-down", "--config", copy), { ...drafted, proposal: "same" });
+  await refused(/other claims/, ...windDown, "--height", `${height}`);
 
-    writeFileSync(file, `\ufeff${readFileSync(file, "utf8")}`, "utf16le");
-    t.match(await run("claim", file, "--for", account, ...key("gas")), { claims: [{ stage: "delayed", amount: /^87\.9/ }] });
-    await side.advance(EXIT_DELAY_MS);
-    await side.setBlacklisted(side.owner, true);
-    await refused(/could not be paid/, "claim", file, "--for", "all", ...key("gas"));
-    t.same([(await side.wallet.balanceOf(EXIT)) / USD, await side.wallet.balanceOf(side.customer)], [87n, FUNDS - 100n * USD]);
-    await side.setBlacklisted(side.owner, false);
-    await run("claim", file, "--for", side.owner, ...key("gas"));
-    t.equal((await side.reader.summary()).balance, 0n);
-  },
-);
+  writeFileSync(file, `\ufeff${readFileSync(file, "utf8")}`, "utf16le");
+  t.match(await run("claim", file, "--for", account, ...key("gas")), { claims: [{ stage: "delayed", amount: /^87\.4/ }] });
+  await side.advance(EXIT_DELAY_MS);
+  await side.setBlacklisted(side.owner, true);
+  await refused(/could not be paid/, "claim", file, "--for", "all", ...key("gas"));
+  t.same([(await side.wallet.balanceOf(EXIT)) / USD, await side.wallet.balanceOf(side.customer)], [87n, FUNDS - 100n * USD]);
+  await side.setBlacklisted(side.owner, false);
+  await run("claim", file, "--for", side.owner, ...key("gas"));
+  const toKeys = BigInt(Math.round(Number(drafted.toKeys) * 1e6));
+  t.equal((await side.reader.summary()).balance, toKeys, "CU140: the owner gets nothing of the payee and of the fee account");
+  await run("claim", file, "--seed-file", join(folder, "payee.seed"), "--to", THIRD, ...key("gas"));
+  t.equal(await side.wallet.balanceOf(THIRD), USD / 2n);
+  t.equal((await side.reader.summary()).balance, toKeys - USD / 2n);
+});
 
 t.test("CU121: the command replays a node's data to name the last usable block, also for a later --height", { skip }, async (t) => {
   const { folder, run, refused } = commandsIn(t);

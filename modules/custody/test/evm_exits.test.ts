@@ -1,18 +1,25 @@
 /** What the second contract adds, on anvil: voids, rotation, covers, returns, the move and the wind-down. */
 
 import t from "tap";
-import { claimCall, claimStatus, sendClaim, windDownOf } from "../client/claims.ts";
+import { accountFromSeed } from "../../../client/keys.ts";
+import { readPlanted } from "../../../simulator/mutants/apply.ts";
+import { claimCall, claimStatus, formatWindDown, keyClaimCall, parseWindDown, sendClaim, windDownOf } from "../client/claims.ts";
 import { ask } from "../client/contract.ts";
 import { custodyWallet } from "../client/wallet.ts";
 import { encodeCall, ownerCalls, payCall, voidCall } from "../commands/evm/calls.ts";
+import { compileCached, compilerInputOf } from "../commands/evm/compile.ts";
 import { nextMoveStep } from "../commands/evm/moving.ts";
 import { addressOfSigner } from "../commands/evm/signer.ts";
+import { requireDeployable } from "../commands/wind_down/key_claims.ts";
+import { encodeWord } from "../crypto/abi.ts";
+import { DEPLOYER, keyClaimsAddressOf } from "../crypto/key_claims.ts";
 import { ContractModel, signatureOf, voidSignatureOf } from "../sim/contract.ts";
 import { moveIdOf, returnIdOf } from "../wire/log.ts";
 import { deploy, type EvmFixture, EXIT_DELAY_MS, openAnvil, signersOf, skip, TERMS, USD } from "./evm_fixture.ts";
 
 const ACCOUNT = "ab".repeat(32);
 const [TO, SECOND, THIRD] = ["c1", "c2", "c3"].map((byte) => `0x${byte.repeat(20)}`);
+const HEAD = { decimals: 6, height: 1, stateRoot: ACCOUNT };
 const anvil = skip === false ? await openAnvil(t) : undefined;
 
 async function recordOf({ reader }: EvmFixture, number: number, dollars = 10n) {
@@ -260,4 +267,64 @@ t.test("CU69, CU70: a refused address can name another, and no excess leaves dur
   t.equal(await claim(side, file, 0), "reverted");
   await sendClaim(side.evm, file, file.claims[0], { from: side.watcher, recipient: TO });
   t.same(await dollarsOf(side), [1, 0, 0]);
+});
+
+/** A wind-down of 100 USD for each of so many keys, which is due. The contract has 600. */
+async function woundDownFor(count: number) {
+  const side = await funded();
+  const { bytecode } = compileCached(compilerInputOf("KeyClaims.sol", (name) => readPlanted(`modules/custody/contract/${name}`))).KeyClaims;
+  const keyClaimsCode = bytecode.slice(2) + encodeWord(side.contract) + encodeWord(side.token);
+  const keys = Array.from({ length: count }, (_, at) => accountFromSeed(new Uint8Array(32).fill(at + 1)));
+  const leaves = keys.map(({ id }) => ({ account: id, to: keyClaimsAddressOf(keyClaimsCode), amount: 100n * USD }));
+  const file = parseWindDown(formatWindDown(windDownOf({ ...(await fileOf(side, [0n, 0n, 0n])), ...HEAD, keyClaimsCode }, leaves)));
+  await own(side, ownerCalls.proposeWindDown(file));
+  await side.advance(EXIT_DELAY_MS);
+  return { side, file, signers: file.claims.map(({ account }) => keys.find(({ id }) => id === account)) };
+}
+
+t.test(
+  "CU140: each key claims its share once, also what a stranger has had paid before, and money that comes later",
+  { skip },
+  async (t) => {
+    const { side, file, signers } = await woundDownFor(8);
+    const send = (at: number, recipient = TO) =>
+      sendClaim(side.evm, file, file.claims[at], { from: side.relayer, recipient, signer: signers[at] });
+    t.same([await claim(side, file, 0), await claim(side, file, 1)], ["ok", "ok"], "nothing is deployed at their address yet");
+    t.hasStrict(await claimStatus(side.evm, file, file.claims[0]), { stage: "due", due: 75n * USD, paid: 0n });
+    await send(0, SECOND);
+    await t.rejects(send(0), { refusal: "NothingDue" });
+    await side.mint(side.contract, 200n * USD);
+    for (const at of signers.keys()) await send(at);
+    t.hasStrict(await claimStatus(side.evm, file, file.claims[1]), { stage: "paid", paid: 100n * USD });
+    t.same([await dollarsOf(side), await side.wallet.balanceOf(file.claims[0].to)], [[725, 75, 0], 0n]);
+  },
+);
+
+t.test("CU140: only the key's own signature for this recipient and contract pays", { skip }, async (t) => {
+  const { side, file, signers } = await woundDownFor(2);
+  const [first, second] = file.claims;
+  await t.rejects(sendClaim(side.evm, file, first, { from: side.owner, signer: signers[1] }), /needs the key/);
+  await sendClaim(side.evm, file, second, { from: side.relayer, recipient: SECOND, signer: signers[1] });
+  const callOf = (signer, recipient = TO, change = {}) => keyClaimCall(file, { ...first, ...change }, { signer, recipient });
+  const flipping = (at: number) => ({ sign: (bytes) => signers[0].sign(bytes).map((byte, index) => byte ^ Number(index === at)) });
+  const good = await callOf(signers[0]);
+  const bad = [
+    await callOf(signers[1]),
+    await callOf(flipping(3)),
+    await callOf(flipping(40)),
+    await callOf(signers[0], TO, { to: THIRD }),
+    good.replace(TO.slice(2), THIRD.slice(2)),
+  ];
+  for (const data of bad) t.equal(await side.send(side.owner, data, first.to), "reverted");
+  t.equal(await side.send(side.owner, await callOf(signers[0], TO, { amount: 101n * USD }), first.to), "BadProof");
+  t.equal(await side.send(side.owner, await callOf(signers[0], first.to), first.to), "BadRecipient");
+  t.same([await side.send(side.owner, good, first.to), await dollarsOf(side)], ["ok", [100, 100, 0]]);
+});
+
+t.test("CU140: no draft names an address that nobody can deploy", { skip }, async (t) => {
+  const before = await ask(anvil.evm, "evm_snapshot");
+  await t.resolves(requireDeployable(anvil.evm, "00"));
+  await ask(anvil.evm, "anvil_setCode", DEPLOYER, "0x");
+  await t.rejects(requireDeployable(anvil.evm, "00"), /deployment proxy/);
+  await ask(anvil.evm, "evm_revert", before);
 });

@@ -2,12 +2,15 @@
 
 import t from "tap";
 import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { accountFromSeed } from "../../../client/keys.ts";
+import { rekey } from "../../../types/modules/rekey.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { LendingFixture, op as lendingOp, supply } from "../../lending/sim/fixture.ts";
 import { BTC, COIN, DOLLAR, idOf, MarginFixture, order, USD } from "../../margin/sim/fixture.ts";
 import { NEAR_MS, OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
+import { programs } from "../../programs/api.ts";
 import { rent } from "../../rent/api.ts";
 import * as shards from "../../shards/test/fixture.ts";
 import { custody } from "../api.ts";
@@ -146,6 +149,7 @@ t.test(
         asset: USD,
         entries,
         laterWithdrawals: [later],
+        keyClaims: () => OWNER,
         trustee: OWNER,
         unpayable: [TOKEN],
       });
@@ -166,7 +170,14 @@ t.test("CU72: a cancelled withdrawal does not go to its recipient", async (t) =>
   fixture.deposit(ANN, 100n * ONE);
   for (const amount of [10n, 20n]) fixture.withdraw(ANN, amount * ONE, TO);
   fixture.send(ANN, "cancel", { id: withdrawalsIn(fixture.chain.last)[0].id });
-  const { leaves } = computeClaims(fixture.chain.ledger, { asset: USD, entries: [], laterWithdrawals: [], trustee: OWNER, unpayable: [] });
+  const { leaves } = computeClaims(fixture.chain.ledger, {
+    asset: USD,
+    entries: [],
+    laterWithdrawals: [],
+    keyClaims: () => OWNER,
+    trustee: OWNER,
+    unpayable: [],
+  });
   t.equal(sumOf(leaves.filter(({ to }) => to === TO)), 10n * ONE);
 });
 
@@ -187,3 +198,27 @@ t.test("parseWindDown: another spelling gives the same claims, and a changed fil
   for (const bad of ["", "null", text.slice(0, -9), text.replace(TO, EXIT), text.replace('"5"', "5"), ...changed])
     t.throws(() => parseWindDown(bad), { code: "badInput" });
 });
+
+t.test(
+  "CU140: an account without an exit address keeps its claim for its present key, and only keyless money goes to the owner",
+  async (t) => {
+    const [first, changed, next, program] = [1, 2, 3, 4].map((byte) => accountFromSeed(new Uint8Array(32).fill(byte)).id);
+    const fixture = new CustodyFixture();
+    for (const account of [first, changed, program, ANN]) fixture.deposit(account, 100n * ONE);
+    const tableOf = (key, value) => ({ list: () => ({ entries: [{ key, value }] }) });
+    const { modules, query, service } = fixture.chain.ledger;
+    const active = [
+      ...modules.active.filter(({ api }) => ![rekey.id, programs.id].includes(api.id)),
+      { api: rekey, tables: { accounts: tableOf({ account: changed }, { key: next }) } },
+      { api: programs, tables: { instances: tableOf({ program }, {}) } },
+    ];
+    const sources = { asset: USD, entries: [], laterWithdrawals: [], keyClaims: () => WALLET, trustee: OWNER, unpayable: [] };
+    const { leaves } = computeClaims({ modules: { active }, query: query.bind(fixture.chain.ledger), service }, sources);
+    const head = { evmChainId: 1, contract: TOKEN, decimals: 6, height: 9, stateRoot: ANN, count: 2, logHash: BEN };
+    const file = parseWindDown(formatWindDown(windDownOf(head, leaves)));
+    t.same(
+      [first, changed, program, ANN].map((id) => claimsOf(file, id).map(({ account, to }) => [account, to])),
+      [[[first, WALLET]], [[next, WALLET]], [[program, OWNER]], [[ANN, OWNER]]],
+    );
+  },
+);

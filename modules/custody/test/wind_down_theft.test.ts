@@ -41,6 +41,7 @@ function openVenue(version: number, options = {}) {
         asset: FEE_ASSET,
         entries: contract.log.slice(count),
         laterWithdrawals: [],
+        keyClaims: () => OWNER,
         trustee: OWNER,
         unpayable: [],
         ...more,

@@ -26,7 +26,7 @@ export function cycleLossOf(context: Context, key: { slot: number; asset: number
   return isOn(context) ? min(...cyclesOf(context, key)) : 0n;
 }
 
-/** X548. */
+/** X548: what its recent purchases with this asset have cost. */
 export function recentCostOf(context: Context, { slot, asset }: { slot: number; asset: number }): bigint {
   const rows = isOn(context) ? context.tables.costs.list(ALL).entries.filter(({ key }) => key.slot === slot) : [];
   context.work.chargeAfter(rows.length);

@@ -60,7 +60,7 @@ export function endTriggers({ margin: { store } }: Context, slot: number): void 
   store.flush();
 }
 
-/** X549. */
+/** X549: a pause that a halt has interrupted begins again. */
 function restartPauses({ markets, block, parameters, changes }: Context): void {
   if (!changes.stopsOutlastHalts || block.timeMs >= markets.resumesAtMs()) return;
   const tillMs = markets.resumesAtMs() + 1_000 * (parameters.pauseSeconds - 60);

@@ -14,7 +14,7 @@ export interface Artifact {
   readonly bytecode: string;
 }
 
-export type SourceFile = "Custody.sol" | "earlier/Custody.sol" | "TestTokens.sol";
+export type SourceFile = "Custody.sol" | "KeyClaims.sol" | "earlier/Custody.sol" | "TestTokens.sol";
 
 interface CompilerOutput {
   readonly errors?: readonly { readonly severity: string; readonly formattedMessage: string }[];

@@ -9,6 +9,7 @@ import { isMoveTo, type LogEntry, ZERO_ADDRESS } from "../../wire/log.ts";
 import { addressOf, type EvmAddress } from "../../wire/terms.ts";
 import { sumOf } from "./amounts.ts";
 import { holdingsOf } from "./holdings.ts";
+import { signingKeysOf } from "./key_claims.ts";
 import { type ReadLedger, rowsIn } from "./tables.ts";
 import { type ContractFacts, Withholding } from "./withholding.ts";
 
@@ -25,7 +26,9 @@ export interface ClaimSources extends ContractFacts {
   readonly entries: readonly LogEntry[];
   /** Withdrawals in blocks after the ledger's height. Their money is still in its accounts. */
   readonly laterWithdrawals: readonly Withdrawn[];
-  /** Gets what has no address. */
+  /** CU140: the address of what has a key and no address. It is asked only if there is such a claim. */
+  keyClaims(): EvmAddress;
+  /** Gets what has neither. */
   readonly trustee: EvmAddress;
   /** The contract, its predecessors, and the token. */
   readonly unpayable: readonly string[];
@@ -47,11 +50,14 @@ export function computeClaims(ledger: ReadLedger, sources: ClaimSources) {
   const { debts, withheld, unbounded } = books;
   const exits = new Map(rowsIn(ledger, custody, "exits").map(({ account, address }) => [account, addressOf(address)]));
   const isPayable = (to: EvmAddress | undefined): boolean => to !== undefined && to !== ZERO_ADDRESS && !sources.unpayable.includes(to);
-  const leaves: readonly ClaimLeaf[] = [...own, ...parts].map(({ account, amount, to }) => ({
-    account,
-    to: [exits.get(account), to].find(isPayable) ?? sources.trustee,
-    amount: amount - debts.take(account, amount),
-  }));
+  const keyOf = signingKeysOf(ledger);
+  const leaves = [...own, ...parts].map(({ account, amount: gross, to: fallback }): ClaimLeaf => {
+    const amount = gross - debts.take(account, gross);
+    const to = [exits.get(account), fallback].find(isPayable);
+    const key = to === undefined && amount > 0n ? keyOf(account) : undefined;
+    if (key === undefined) return { account, to: to ?? sources.trustee, amount };
+    return { account: key, to: sources.keyClaims(), amount, ...(key !== account && { signsFor: account }) };
+  });
   return { leaves, unexplained, uncollected: sumOf(debts.holders), withheld, unbounded };
 }
 

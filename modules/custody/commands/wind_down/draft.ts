@@ -6,10 +6,12 @@ import { windDownOf } from "../../client/claims.ts";
 import { type ContractReader, type EvmProvider, PAGE_MAX, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import { logHashesOf } from "../../crypto/hashes.ts";
+import { keyClaimsAddressOf } from "../../crypto/key_claims.ts";
 import type { LogEntry, LogHead } from "../../wire/log.ts";
 import { addressOf, type EvmAddress } from "../../wire/terms.ts";
 import { type BlockLedger, BlockSearch, type ChoiceFacts, findRefusal, type Refusal } from "./block_choice.ts";
 import { computeClaims, type Withdrawn } from "./claims.ts";
+import { keyClaimsCodeOf, requireDeployable } from "./key_claims.ts";
 import { caveatsOf } from "./report.ts";
 import { type ReadLedger, rowsIn } from "./tables.ts";
 
@@ -55,10 +57,18 @@ export async function draftWindDown(ledger: ReadLedger & Pick<Ledger, "height" |
     throw new EvmError(isTrue ? "badInput" : "otherLog", `${REASONS[refusal.reason]} ${advice}`);
   }
   const unpayable = [contract, addressOf(terms.contract), summary.predecessor ?? contract, summary.token];
-  const sources = { ...facts, entries, laterWithdrawals, trustee: summary.owner as EvmAddress, unpayable };
+  let keyed: { readonly code: string; readonly address: EvmAddress } | undefined;
+  function keyClaims(): EvmAddress {
+    const code = keyed?.code ?? keyClaimsCodeOf({ contract, token: summary.token });
+    keyed ??= { code, address: keyClaimsAddressOf(code) };
+    return keyed.address;
+  }
+  const sources = { ...facts, entries, laterWithdrawals, keyClaims, trustee: summary.owner as EvmAddress, unpayable };
   const { leaves, withheld, unexplained, uncollected } = computeClaims(ledger, sources);
+  if (keyed !== undefined) await requireDeployable(evm, keyed.code);
   const { count, logHash } = summary;
-  const file = windDownOf({ evmChainId, contract, decimals, height: ledger.height, stateRoot: ledger.root, count, logHash }, leaves);
+  const head = { evmChainId, contract, decimals, height: ledger.height, stateRoot: ledger.root, count, logHash };
+  const file = windDownOf(keyed === undefined ? head : { ...head, keyClaimsCode: keyed.code }, leaves);
   return { file, summary, unexplained, uncollected, caveats: caveatsOf(ledger, { file, asset, withheld }) };
 }
 

@@ -1,6 +1,7 @@
 /** `custody wind-down`, the owner's proposal, and `custody claim`. None of them needs a running Sealstone node. */
 
 import { writeFile } from "node:fs/promises";
+import { readAccount } from "../../../../node/cli/account.ts";
 import { type InputOf, integer, required } from "../../../../node/cli/command_input.ts";
 import { command } from "../../../../node/cli/command_table.ts";
 import type { CommandTable } from "../../../../node/cli/commands.ts";
@@ -13,7 +14,7 @@ import type { NodeModuleEntry } from "../../../../node/modules/entry.ts";
 import { readWithin } from "../../../../storage/files/read_within.ts";
 import { formatUnits } from "../../../../types/assets/units.ts";
 import { LARGE_FILE_BYTES_MAX } from "../../../../types/file_limits.ts";
-import { claimStatus, claimsOf, formatWindDown, parseWindDown, sendClaim, type WindDown } from "../../client/claims.ts";
+import { claimStatus, claimsOf, formatWindDown, needsKey, parseWindDown, sendClaim, type WindDown } from "../../client/claims.ts";
 import { isOperating, readContract } from "../../client/contract.ts";
 import { EvmError, REFUSALS } from "../../client/evm_error.ts";
 import { checksummed } from "../../crypto/address.ts";
@@ -37,7 +38,8 @@ const WIND_DOWN = {
 } as const;
 const CLAIM = {
   ...FILE,
-  "--for <id>": "a Sealstone account, an exit address, or `all`; default: the key's address",
+  "--for <id>": "a Sealstone account, an exit address, or `all`; default: the account of --seed-file, or else the EVM key's address",
+  "--seed-file <file>": "your Sealstone key, for a claim without an exit address; it is paid to --to, or else to the EVM key's address",
   "--evm-key-file <file>": "a file with any EVM private key that has gas; without it, the claims are only shown",
   "--to <address>": { about: "another recipient; it needs the key of the claim's own address", parse: address },
   ...EVM_NODE,
@@ -68,7 +70,11 @@ export const windDownCommands = (modules: readonly NodeModuleEntry[]): CommandTa
   "custody claim": command({
     about: "show claims of a wind-down, and have those paid that are due",
     input: CLAIM,
-    examples: ["custody claim claims.json --evm-key-file wallet.key", "custody claim claims.json --for ACCOUNT"],
+    examples: [
+      "custody claim claims.json --evm-key-file wallet.key",
+      "custody claim claims.json --seed-file alice.seed --evm-key-file wallet.key",
+      "custody claim claims.json --for ACCOUNT",
+    ],
     run: (input) => failing(claim)(input),
   }),
 });
@@ -108,6 +114,7 @@ async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly Node
     claims: file.claims.length,
     total: shown(file.total),
     toOwner: shown(sumOf(claimsOf(file, owner))),
+    toKeys: shown(sumOf(file.claims.filter((each) => needsKey(file, each)))),
     shortfall: shown(file.total > funds ? file.total - funds : 0n),
     proposal: proposed === undefined ? "none" : isSame ? "same" : "different",
   };
@@ -120,8 +127,9 @@ async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly Node
 async function claim(input: InputOf<typeof CLAIM>): Promise<void> {
   const file = await readWindDown(input.file);
   const signer = input.evmKeyFile === undefined ? undefined : await signerOf({ evmKeyFile: input.evmKeyFile });
-  const whose = input.for ?? signer?.address;
-  if (whose === undefined) throw usageFailure("whose claims? Give --for or --evm-key-file");
+  const holder = input.seedFile === undefined ? undefined : await readAccount(input.seedFile);
+  const whose = input.for ?? holder?.id ?? signer?.address;
+  if (whose === undefined) throw usageFailure("whose claims? Give --for, --seed-file or --evm-key-file");
   const claims = whose === "all" ? file.claims : claimsOf(file, whose);
   if (claims.length === 0) throw usageFailure("the file has no claim for this account or address; give your Sealstone account with --for");
   const evm = await providerOf(input);
@@ -130,16 +138,19 @@ async function claim(input: InputOf<typeof CLAIM>): Promise<void> {
   const rows = [];
   let refused = 0;
   for (const each of claims) {
+    // Whoever pays everybody's claims leaves those of keys to their holders.
+    const isLeft = needsKey(file, each) && whose === "all" && each.account !== (holder?.signingKey ?? holder?.id);
     try {
-      if (signer !== undefined && (await claimStatus(evm, file, each)).stage === "due")
-        await sendClaim(wallet, file, each, { from: signer.address, recipient: input.to });
+      if (signer !== undefined && !isLeft && (await claimStatus(evm, file, each)).stage === "due")
+        await sendClaim(wallet, file, each, { from: signer.address, recipient: input.to, signer: holder });
     } catch (error) {
       if (!(error instanceof EvmError)) throw error;
       warn(`The claim of ${each.account} is not paid: ${error.message}`);
       refused++;
     }
     const { stage, paid, claimableAtMs } = await claimStatus(evm, file, each);
-    rows.push({ account: each.account, to: checksummed(each.to), amount: shown(each.amount), paid: shown(paid), stage, claimableAtMs });
+    const to = needsKey(file, each) ? "its key (--seed-file)" : checksummed(each.to);
+    rows.push({ account: each.signsFor ?? each.account, to, amount: shown(each.amount), paid: shown(paid), stage, claimableAtMs });
   }
   const lines = rows.map(({ account, to, amount, paid, stage, claimableAtMs = 0 }) => {
     return [account, to, amount, paid, stage === "delayed" ? `due at ${new Date(claimableAtMs).toISOString()}` : stage];

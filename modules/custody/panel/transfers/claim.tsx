@@ -9,7 +9,7 @@ import { addressesOf, type Wallet } from "../../../../client/dashboard/customers
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { dateText } from "../../../../client/dashboard/words.ts";
 import type { CustodyTerms } from "../../../../client/venue_site.ts";
-import { type Claim, claimStatus, claimsOf, parseWindDown, sendClaim, type WindDown } from "../../client/claims.ts";
+import { type Claim, claimStatus, claimsOf, needsKey, parseWindDown, sendClaim, type WindDown } from "../../client/claims.ts";
 import { custodyWallet } from "../../client/wallet.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
 import { checksummed } from "../../crypto/address.ts";
@@ -111,16 +111,23 @@ function OwnClaim({ file, claim, asset, payer }: Readonly<{ file: WindDown; clai
   return (
     <article>
       <h3>Claim of {moneyOf(asset, claim.amount)}</h3>
-      <p>
-        It goes to <code>{checksummed(claim.to)}</code>
-      </p>
+      {needsKey(file, claim) ? (
+        <p>
+          This account had no exit address, so only its key can claim. Save the recovery key in a file, and run{" "}
+          <code>sealstone custody claim claims.json --seed-file FILE --evm-key-file WALLET</code>
+        </p>
+      ) : (
+        <p>
+          It goes to <code>{checksummed(claim.to)}</code>
+        </p>
+      )}
       {status?.stage === "unproposed" && <p class="warn">The contract's owner has not proposed this file.</p>}
       {status?.stage === "delayed" && <p>It can be paid from {dateText(status.claimableAtMs ?? 0)}.</p>}
       {status?.stage === "paid" && <p>{moneyOf(asset, status.paid)} has been paid.</p>}
       {status !== undefined && status.stage !== "unproposed" && status.due + status.paid < claim.amount && (
         <p class="warn">The contract holds less than all claims, so each gets the same share.</p>
       )}
-      {status?.stage === "due" && payer !== undefined && (
+      {status?.stage === "due" && payer !== undefined && !needsKey(file, claim) && (
         <button type="button" class="main" aria-disabled={isBusy} onClick={() => run(() => pay(payer))}>
           {isBusy ? `Confirm in ${payer.wallet.name}…` : `Pay out ${moneyOf(asset, status.due)}`}
         </button>

@@ -46,7 +46,7 @@ export function ExitAddress({ context }: { readonly context: TransfersContext })
       <h2>Exit address</h2>
       {exit.address === undefined ? (
         <p class="warn">
-          You have none yet. If the venue closes for good, its owner would receive your money, and you would have to ask for it.
+          You have none yet. If the venue closes for good, you would need your recovery key and the command line to claim your money.
         </p>
       ) : (
         <p>

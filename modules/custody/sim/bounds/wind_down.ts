@@ -55,6 +55,8 @@ function draft({ venue, books }: Player) {
     ...facts,
     entries: contract.log.slice(count),
     laterWithdrawals: books.withdrawals.filter((each) => each.height > height),
+    // Every person has an exit address.
+    keyClaims: () => VENUE_WALLET,
     trustee: VENUE_WALLET,
     unpayable: [venue.first.contract],
   });
