@@ -158,7 +158,7 @@ function start(
       // A new chain may start long after the time of its genesis, and has no deadline yet.
       const hasPast = context.height > 1 || genesis.origin !== undefined;
       markets.haltMs = markets.isAfterHalt && hasPast ? context.timeMs - ledger.meta.timeMs : 0;
-      if (markets.isAfterHalt && hasPast) stopDeadlineTime(markets, { lastMs: ledger.meta.timeMs, timeMs: context.timeMs });
+      if (markets.haltMs > 0) stopDeadlineTime(markets, { lastMs: ledger.meta.timeMs, timeMs: context.timeMs });
       markets.fees.beginBlock(storedTiersOf(markets));
       block.begin(context);
       if (hasShards()) hub.beginBlock();
