@@ -25,7 +25,7 @@ const PROBLEMS_MAX = 100;
 export function readYaml(given: string, schema: "core" | "failsafe"): YamlText {
   // A lone carriage return ends a line in YAML, which the parser does not know.
   const text = given.replace(/\r\n?/g, "\n");
-  const tooMuch = sizeMistakeOf(text) ?? nestingMistakeOf(text);
+  const tooMuch = limitMistakeOf(text);
   if (tooMuch !== undefined) return { ok: false, mistakes: [tooMuch] };
   const lines = new LineCounter();
   const document = withoutStacks(() =>
@@ -129,19 +129,14 @@ function withoutStacks<Result>(run: () => Result): Result {
   }
 }
 
-function sizeMistakeOf(text: string): YamlMistake | undefined {
-  let count = 0;
-  for (const _ of new Lexer().lex(text))
-    if (++count > LEXEMES_MAX) return { message: `has more than ${LEXEMES_MAX} words, signs and gaps, which is the limit for YAML` };
-  return undefined;
-}
-
-/** The library recurses once per nesting level when it builds a document. Its parser is iterative, so it checks the depth first. */
-function nestingMistakeOf(text: string): YamlMistake | undefined {
+/** The library recurses once per nesting level when it builds a document. Its parser is iterative, so it checks the limits first. */
+function limitMistakeOf(text: string): YamlMistake | undefined {
   const lines = new LineCounter();
   lines.addNewLine(0);
   const parser = new Parser(lines.addNewLine);
+  let count = 0;
   for (const lexeme of new Lexer().lex(text)) {
+    if (++count > LEXEMES_MAX) return { message: `has more than ${LEXEMES_MAX} words, signs and gaps, which is the limit for YAML` };
     const { line, col } = lines.linePos(parser.offset);
     Array.from(parser.next(lexeme));
     if (parser.stack.length > DEPTH_MAX && parser.stack.filter(CST.isCollection).length > DEPTH_MAX)
