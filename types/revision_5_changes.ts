@@ -48,6 +48,11 @@ export const REVISION_5_CHANGES = {
   },
 
   // Orders and programs.
+  triggersStayNearMark: {
+    revision: 5,
+    modules: ["margin"],
+    without: "A trigger is public, so whoever empties the book as it fires can fill it at its limit, far from the mark.",
+  },
   paymentsAskedFor: {
     revision: 5,
     modules: ["programs", "rollups"],

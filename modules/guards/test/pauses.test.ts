@@ -67,7 +67,8 @@ t.test("X121: fees count, the count drains in ten minutes, and an owner's limit 
 t.test("X68: a thief gains nothing by quotes, triggers, many fills in a block, or another market", async (t) => {
   const quoting = perps();
   t.equal(filled(quoting.must(["carol", makes("buy", 50_000, 10_500)], ["bob", takes("sell", 50_000, 10_500)])), 0);
-  const triggering = perps();
+  // From revision 5 on, a trigger does not trade so far from the mark at all.
+  const triggering = perps({ revision: 4 });
   const stop = { id: 1, market: BTC, side: "buy", kind: "stop", isReduceOnly: false, triggerPrice: 10_001, limit: 10_500, size: 50_000 };
   triggering.must(["carol", op("placeTrigger", stop)], ["bob", makes("sell", 50_000, 10_500)]);
   t.strictSame(gone(triggering.second({ [BTC]: 10_001 })), ["lossLimit"]);

@@ -24,6 +24,8 @@ const UNCOVERED_WORK = 256;
 /** X236: of the margin check of a stop-limit that fires, for each unit of its account's valuation. */
 const RESTING_WORK = 10;
 const TRIGGERS_RANKED_PER_WORK = 2;
+/** X580: how far from the mark a trigger may trade, however low the initial rate is. */
+const TRIGGER_DISTANCE_PPM_MIN = 10_000;
 
 type Placement = ValuesOf<typeof margin.operations.placeTriggerOrder>;
 type Amendment = ValuesOf<typeof margin.operations.amendTrigger>;
@@ -155,10 +157,20 @@ function closedUnitsOf(store: Store, trigger: Trigger): number {
 /** X262: once in a second, if an order rests or arrives within its limit and its own last order has ended. */
 function mayRetry(store: Store, trigger: Trigger, bestOf: BestPrice): boolean {
   const { markets } = store.context;
-  const { slot, market, side, limit, firedSecond } = trigger;
+  const { slot, market, side, firedSecond } = trigger;
+  const limit = limitOf(store, trigger);
   if (firedSecond >= secondOf(store)) return false;
   const best = bestOf(market, side === "buy");
   return best !== 0 && (side === "sell" ? best >= limit : best <= limit) && markets.openLotsOf(slot, market, orderIdOf(trigger)) === 0;
+}
+
+/** X580: the limit of the order that a trigger sends now. A stop that has only one try keeps its own, or it could leave its position open. */
+function limitOf(store: Store, { market, side, limit, rests, persists, isReduceOnly }: Trigger): number {
+  const { changes, markets } = store.context;
+  if (!changes.triggersStayNearMark || rests || (isReduceOnly && !persists) || markets.isInAuction(market)) return limit;
+  const { price, listing } = store.contract(market) as Contract;
+  const width = Math.max(1, Math.floor((price.mark * Math.max(listing.initialPpm >>> 2, TRIGGER_DISTANCE_PPM_MIN)) / 1_000_000));
+  return side === "sell" ? Math.max(limit, price.mark - width) : Math.min(limit, price.mark + width);
 }
 
 const secondOf = ({ context }: Store): number => Math.max(1, Math.floor(context.block.timeMs / 1_000));
@@ -174,7 +186,8 @@ export function fireTrigger(store: Store, { slot, sequence }: Trigger, send: Sen
   else endTrigger(store, trigger, "fired");
   if (trigger.persists && trigger.firedSecond === 0) emitTriggerUpdated(store, { ...trigger, firedSecond: secondOf(store) }, "fired");
   const flags = (trigger.side === "sell" ? ORDER_FLAGS.sell : 0) | (trigger.isReduceOnly ? ORDER_FLAGS.reduceOnly : 0);
-  const { limit, rests, siblingSequence } = trigger;
+  const { rests, siblingSequence } = trigger;
+  const limit = limitOf(store, trigger);
   const lots = rests ? restingLotsOf(store, { ...trigger, size }, flags) : 0;
   const replacedId = siblingSequence === 0 ? undefined : TRIGGER_ID_FIRST + siblingSequence;
   send(slot, lots > 0 ? flags | SEND_TO_REST : flags, limit, lots > 0 ? lots : size, TRIGGER_ID_FIRST + sequence, replacedId);

@@ -145,6 +145,25 @@ t.test("X262: a retry pays its fee, and first firings leave it half of the place
   t.equal(fixture.contract().fund.equity, 100);
 });
 
+t.test("X580: a trigger takes no bid far below the mark, unless it rests or is a stop with one try", async (t) => {
+  const sizeAfter = (revision, fields, price) => {
+    const fixture = longFixture({ revision });
+    fixture.must(["alice", stop({ limit: 9_310, ...fields })], bid(5_000, price));
+    fixture.second({ [BTC]: 9_800 });
+    return fixture.health("alice").positions[0]?.size ?? 0;
+  };
+  const opening = { isReduceOnly: false, persists: false };
+  t.same([sizeAfter(4, {}, 9_400), sizeAfter(4, opening, 9_400)], [0, 0]);
+  t.same([sizeAfter(5, {}, 9_554), sizeAfter(5, opening, 9_554), sizeAfter(5, {}, 9_555)], [1_000, 1_000, 0]);
+  t.same([sizeAfter(5, { persists: false }, 9_400), sizeAfter(5, { persists: false, rests: true }, 9_400)], [0, 0]);
+  const fixture = longFixture({ revision: 5 });
+  fixture.must(["alice", stop({ limit: 9_310 })], bid(5_000, 9_400));
+  fixture.second({ [BTC]: 9_800 });
+  t.same(endsOf(fixture.second()), [], "it sends nothing while no bid is near the mark");
+  fixture.second({ [BTC]: 9_600 });
+  t.same(fixture.health("alice").positions, [], "and follows the mark down");
+});
+
 t.test("X262: a stop outlasts a gap, sends nothing meanwhile, and sells exactly its size", async (t) => {
   const fixture = longFixture();
   fixture.must(["alice", stop({ size: 800 })], bid(5_000, 9_500));

@@ -2,7 +2,7 @@
 
 import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 import { type BestPrice, type Clearing, ORDER_FLAGS, SEND_TO_REST, type SendOrder } from "../../../markets/state/service.ts";
-import { divideUp, equityOf, isActive, lotValueOf, min, positionOf, reducibleOf } from "./amounts.ts";
+import { divideUp, equityOf, isActive, lotValueOf, max, min, positionOf, reducibleOf } from "./amounts.ts";
 import { endTrigger, moveCash, reportTrigger, resizeTrigger } from "./changes.ts";
 import type { Account, Contract, Model, Trigger } from "./store.ts";
 
@@ -58,14 +58,25 @@ function isDue(model: Model, bestOf: BestPrice, { account, contract, trigger }: 
   if (trigger.firedSecond === 0) return true;
   if (trigger.firedSecond === secondOf(model)) return false;
   if (markets.openLotsOf(account.slot, trigger.market, orderIdOf(trigger.sequence)) !== 0) return false;
-  if (trigger.side === "sell") return bestOf(trigger.market, false) >= trigger.limit;
-  return (bestOf(trigger.market, true) || Number.POSITIVE_INFINITY) <= trigger.limit;
+  const limit = sentLimitOf(model, { contract, trigger });
+  if (trigger.side === "sell") return bestOf(trigger.market, false) >= limit;
+  return (bestOf(trigger.market, true) || Number.POSITIVE_INFINITY) <= limit;
+}
+
+/** X580: within a quarter of the initial rate from the mark, or within 1 %. */
+function sentLimitOf(model: Model, { contract, trigger }: Pick<Held, "contract" | "trigger">): number {
+  const isBounded = model.context.changes.triggersStayNearMark && !trigger.rests && (trigger.persists || !trigger.isReduceOnly);
+  if (!isBounded || model.context.markets.isInAuction(trigger.market)) return trigger.limit;
+  const width = (contract.mark * max(BigInt(contract.terms.initialPpm) / 4n, 10_000n)) / 1_000_000n || 1n;
+  const [low, high] = [Number(contract.mark - width), Number(contract.mark + width)];
+  return trigger.side === "sell" ? Math.max(trigger.limit, low) : Math.min(trigger.limit, high);
 }
 
 export function fire(model: Model, held: Held, { accept, send }: Pick<Clearing, "accept"> & { readonly send: SendOrder }): void {
   const { account, trigger } = held;
   if (!account.triggers.includes(trigger)) return;
-  const { market, limit, persists, rests: isStopLimit } = trigger;
+  const { market, persists, rests: isStopLimit } = trigger;
+  const limit = sentLimitOf(model, held);
   const wanted = trigger.followsPosition ? positionLotsOf(held) : coveredOf(trigger);
   const size = persists ? Math.min(wanted, positionLotsOf(held)) : wanted;
   if (size === 0) return resizeTrigger(model, account, trigger, { covered: 0, why: "positionClosed" });

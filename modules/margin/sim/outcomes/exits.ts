@@ -2,6 +2,7 @@
 
 import { rowsOf } from "../../../../chaos/modules/reading.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../../../types/markets/history_routes.ts";
+import { changesOf } from "../../../../types/revisions.ts";
 import { margin } from "../../api.ts";
 import { nameOf } from "../invariants.ts";
 import { marginOf, readRow } from "../tables.ts";
@@ -49,6 +50,14 @@ export function dueAuctions({ marketLimits, reach }: Setting): OutcomeCheck {
   };
 }
 
+/** X580: whether a persistent trigger leaves an order at this price alone. The market may have left its auctions during the block. */
+function isTooFar(step: Step, { ledger }: Observed, { side, price }: Parameters<typeof allows>[0]): boolean {
+  const { contract, conditions, before } = step;
+  if (!changesOf(ledger.modules.revision).triggersStayNearMark || (conditions.auction && before.conditions.auction)) return false;
+  const width = Math.max(1, Math.floor((contract.mark * Math.max(contract.initialPpm >>> 2, 10_000)) / 1_000_000));
+  return signOf(side) * (price - contract.mark) > width;
+}
+
 export function dueTriggers({ limits, reach }: Setting): OutcomeCheck {
   const retryPlaces = Math.floor(limits.firedMax / 2);
   /** By trigger and last firing, the blocks that it may still miss. */
@@ -66,6 +75,7 @@ export function dueTriggers({ limits, reach }: Setting): OutcomeCheck {
       const { firedSecond = 0, pendingSize = 0 } = (module && readRow(module, "triggerOptions", { owner, subaccount, id })) ?? {};
       const best = step.before.book.best(otherSide(side));
       if (best === undefined || !allows({ side, price: trigger.limit }, best.price) || pendingSize >= trigger.size) continue;
+      if (firedSecond > 0 && isTooFar(step, observed, { side, price: best.price })) continue;
       const order = step.before.book.find({ subaccount: observed.slotOf(trigger), id: TRIGGERED_ORDER_ID_FIRST + sequence });
       const places = firedSecond === 0 ? limits.firedMax - retryPlaces : retryPlaces;
       if (firedSecond >= observed.second || order !== undefined || places === 0) continue;
