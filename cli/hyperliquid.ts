@@ -50,7 +50,7 @@ export const HYPERLIQUID_COMMANDS: CommandTable = {
     async run(input) {
       const { revoke } = await import("../integrations/hyperliquid/setup.ts");
       printReceipt(
-        await revoke(clientOf(input, await readSigner(input)), input.data),
+        await revoke(clientOf(input, await readSigner(input)), input),
         "ended the agents' rights and deleted the keys",
         input,
         {},

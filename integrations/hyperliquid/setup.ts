@@ -3,16 +3,18 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import process from "node:process";
 import { findTradedAsset } from "../../client/catalog.ts";
 import { openSubaccount, serve, setAgent } from "../../client/market_operations.ts";
 import { orUndefined } from "../../client/markets/context.ts";
 import { asInput } from "../../client/modules/assets.ts";
 import type { Client } from "../../client/modules/client.ts";
+import { ClientError } from "../../client/modules/errors.ts";
 import { parseUnits } from "../../client/units.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import { margin } from "../../modules/margin/client/index.ts";
 import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
-import { clientOf, type TrustChoice } from "../../node/cli/client.ts";
+import { clientOf, printable, type TrustChoice } from "../../node/cli/client.ts";
 import { storeCheckpoint, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -66,19 +68,33 @@ export async function setUp(owner: Client, choice: SetupChoice): Promise<Setting
   return settings;
 }
 
-/** Ends the agents' rights, and then deletes all keys, so that the next setup makes new ones. Open orders stay, and the owner can cancel
- *  them. */
-export async function revoke(owner: Client, directory: string) {
+/** Ends the agents' rights, returns their money, and deletes all keys, so that the next setup makes new ones. Open orders stay, and the
+ *  owner can cancel them. */
+export async function revoke(owner: Client, choice: TrustChoice & { readonly data: string }) {
+  const { data: directory } = choice;
   const context = new MarginContext(owner);
   const settings = await readOwnSettings(context, directory);
   const receipt = await context.send(
     KINDS.map((kind) => setAgent({ subaccount: settings.subaccounts[kind], key: agentOf(settings, kind).id, rights: "none" })),
     {},
   );
+  await Promise.all(KINDS.map((kind) => returnFeeFunds(clientOf(choice, agentOf(settings, kind)), settings.owner)));
   // The settings go last, so that the command can be repeated after a failure.
   for (const name of [...Object.keys(configurationsOf(settings)).map((client) => `${client}.json`), SETTINGS_FILE])
     removeSecretFile(directory, name);
   return receipt;
+}
+
+/** A hundredth stays for the fee. A thief may be quicker or block the payment, which must not keep the keys on disk. */
+async function returnFeeFunds(agent: Client, owner: Settings["owner"]): Promise<void> {
+  try {
+    const { units } = await agent.balance();
+    const fee = units / 100n;
+    if (units > 0n) await agent.pay({ to: owner, amount: units - fee, fee, sealed: false });
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    process.stderr.write(`The money for fees of the agent ${agent.account} was not returned: ${printable(error.message)}\n`);
+  }
 }
 
 async function settingsOf(context: MarginContext, choice: SetupChoice): Promise<Settings> {

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { testnetSeed } from "../../../client/testnet.ts";
+import { agentOf } from "../../../integrations/hyperliquid/settings.ts";
 import { openStore } from "../../../integrations/hyperliquid/store.ts";
 import { FAST, until } from "../../../modules/margin/test/served_venue.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
@@ -60,9 +61,12 @@ t.test("the gateway on a real chain", { timeout: 400_000 }, async (t) => {
     const file = join(data, "gateway.json");
     const stolen = readFileSync(file, "utf8");
     const { agentSeeds, botKey } = JSON.parse(stolen);
+    const fundsOf = async () => (await venue.clientOf(OWNER).balance({ account: agentOf({ agentSeeds }, "perp").id })).units;
+    const funds = await fundsOf();
     await venue.sealstone(`hyperliquid revoke --from ${OWNER} --data ${data}`);
     for (const name of readdirSync(data))
       t.notMatch(readFileSync(join(data, name), "utf8"), new RegExp([agentSeeds.spot, agentSeeds.perp, botKey].join("|")), name);
+    t.ok((await fundsOf()) <= funds / 100n, "the agent has returned its money");
     writeFileSync(file, stolen);
     await until(async () => (await venue.clientOf(OWNER).margin.orders()).length === 0);
     await using _gateway = await start();
