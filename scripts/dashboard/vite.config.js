@@ -144,9 +144,10 @@ const withoutPretrade = {
     if (!id.endsWith("/client/markets/context.ts")) return undefined;
     return code
       .replace(
-        /^ {2}(async )?(bestPrices|readForOrder|#readPretrade|#renewCatalog|#checkCatalog|currentCatalog|lookUpPast|\w+Number)[(<][\s\S]*?\n {2}\}\n/gm,
+        /^ {2}(async )?(bestPrices|readForOrder|#listedMarket|#readPretrade|#renewCatalog|#checkCatalog|currentCatalog|lookUpPast|\w+Number)[(<][\s\S]*?\n {2}\}\n/gm,
         "",
       )
+      .replace(/^ {2}async prepareLookUp\([\s\S]*?\n {2}\}\n/m, "async prepareLookUp() {}\n")
       .replace(/^( {2}async lookUpMarket\(.*\n)[\s\S]*?\n {2}\}\n/m, "$1return this.lookUp(find, how);}\n")
       .replace(/^ {2}readonly #askPretrade .*\n/m, "");
   },
