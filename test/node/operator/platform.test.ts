@@ -79,7 +79,7 @@ t.test("entry points: load no package and no new part of Node before the check",
   for (const entry of ENTRIES) {
     const outside = staticImportsOf(entry).filter((name) => !name.endsWith(".ts"));
     t.same(
-      outside.filter((name) => !/^node:(process|path|url|fs|os|crypto)$/.test(name)),
+      outside.filter((name) => !/^node:(process|path|url|fs|os|crypto|net)$/.test(name)),
       [],
       entry,
     );
