@@ -53,7 +53,8 @@ export interface AssemblyScript {
   readonly ReportMode: { readonly Swallow: number };
 }
 
-export const RUNTIME_NAME = "sealstone-runtime";
+/** Our runtime takes the place of this file of the compiler. */
+export const RUNTIME_NAME = "index-stub";
 
 /** These wrap on purpose, and check their own results. */
 const OWN_FILES = [RUNTIME_NAME, "sealstone"];

@@ -20,6 +20,7 @@ export const INSTALL_COMPILER = installCommandOf([{ name: "assemblyscript" }]);
 export const findCompiler = (): string | undefined => findPeer("assemblyscript/dist/asc.js");
 
 interface Compiler {
+  readonly libraryFiles: Record<string, string>;
   main(
     args: readonly string[],
     options: {
@@ -34,7 +35,7 @@ interface Compiler {
 export const readGuestFile = (path: string): string => readFileSync(new URL(`../guest/${path}`, import.meta.url), "utf8");
 
 const OPTIONS = [
-  ...["--runtime", RUNTIME_NAME, "--exportStart", START_EXPORT, "--importMemory", "--noExportMemory", "--use", "abort=abortProgram"],
+  ...["--runtime", "stub", "--exportStart", START_EXPORT, "--importMemory", "--noExportMemory", "--use", "abort=abortProgram"],
   ...["--optimizeLevel", "3", "--shrinkLevel", "1", "--noColors", "--outFile", "program.wasm"],
 ];
 
@@ -45,11 +46,12 @@ export async function compileProgram(file: string, readSource = readSourceFile):
     throw new CommandFailure("environment", `the AssemblyScript compiler is not installed; run "${INSTALL_COMPILER}"`);
   }
   const compiler = (await import(pathToFileURL(found).href)) as Compiler;
+  // For a runtime of another name, the compiler adds a stack for a garbage collector, which doubles the code.
+  compiler.libraryFiles[`rt/${RUNTIME_NAME}`] = readGuestFile("runtime.as");
   checkArithmetic((await import(new URL("assemblyscript.js", pathToFileURL(found)).href)) as AssemblyScript);
   let code: Uint8Array | undefined;
   const { error, stderr } = await compiler.main([basename(file), "--baseDir", dirname(resolve(file)), ...OPTIONS], {
-    readFile: (name, baseDirectory) =>
-      name === `${RUNTIME_NAME}.ts` ? readGuestFile("runtime.as") : (readSource(resolve(baseDirectory, name)) ?? null),
+    readFile: (name, baseDirectory) => readSource(resolve(baseDirectory, name)) ?? null,
     writeFile(_, contents) {
       if (typeof contents !== "string") code = contents;
     },

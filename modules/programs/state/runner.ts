@@ -100,7 +100,7 @@ export class Runner {
     }
   }
 
-  /** VM25 */
+  /** VM25: a payment to a method that never asks for one would stay in the program for good. */
   #refusesPayment({ payable }: Prepared, { method, amount }: Pick<Call, "method" | "amount">, report: Report): boolean {
     if (amount === 0n || payable.includes(method) || !this.#context.changes.paymentsAskedFor) return false;
     report.message = "this method takes no payment";

@@ -31,7 +31,7 @@ t.test("VM1, VM5: the vault with one bit flipped is refused, traps, or does what
     const plain = deposit(unmetered(mutant));
     if (!isDeepStrictEqual([plain.outcome.output, plain.state], [outcome.output, state])) t.fail(`mutant ${number} differs`);
   }
-  t.same(counts, { refused: 603, trapped: 37, returned: 360, fuel: 27_092_890 });
+  t.same(counts, { refused: 434, trapped: 32, returned: 534, fuel: 32_130_180 });
 });
 
 t.test("VM21: each host call takes the fuel that the benchmarks have set for it", async (t) => {
