@@ -153,6 +153,13 @@ const withoutPretrade = {
   },
 };
 
+/** A browser decides by itself which addresses bypass its proxy (CL53). */
+const withoutProxyBypass = {
+  name: "without-proxy-bypass",
+  enforce: "pre",
+  transform: (code, id) => (id.endsWith("/client/loopback.ts") ? code.replaceAll("directTo(url)", "undefined") : undefined),
+};
+
 /** A bundler keeps every method of a client. The dashboard's clients neither call these nor join orders. */
 const withoutUnusedMethods = {
   name: "without-unused-methods",
@@ -216,6 +223,7 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutRowRules,
     withoutConstantChecks,
     withoutPretrade,
+    withoutProxyBypass,
     ...plugins,
   ],
   build: {
