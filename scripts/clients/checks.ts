@@ -173,7 +173,11 @@ function wrongFillOf(bot: Bot, order: Order, told: Ended["told"]): Finding["erro
 function hasAmended(bot: Bot, { start, told }: Ended, order: Order, { price, lots }: Terms): boolean {
   const { open, placements } = recordOf(bot, order);
   const filledLots = bracketOf(bot, order).reduce((sum, each) => sum + filledBy(recordOf(bot, each), told.height), 0);
-  const lotsMin = order.kind === "close" ? 0 : lots - filledLots;
+  const [entry] = bracketOf(bot, order);
+  const entryOpen = recordOf(bot, entry).open;
+  // X264: an exit loses its pending lots when its entry ends, which may be in the block of the amendment.
+  const hasLostEntry = entry !== order && entryOpen.has(start.height) && !entryOpen.has(told.height);
+  const lotsMin = order.kind === "close" || hasLostEntry ? 0 : lots - filledLots;
   const matches = (state: Terms): boolean => state.price === price && state.lots <= lots && state.lots >= lotsMin;
   if (placements.some((each) => each.height > start.height && each.height <= told.height && matches(each))) return true;
   for (let height = start.height; height <= told.height; height++) {

@@ -20,7 +20,7 @@ import { partsOf } from "./node_view.ts";
 import type { FrontEndName, Plan } from "./plan.ts";
 import { kill, newProgram, type Program, programs, sleep } from "./runtime/clock.ts";
 import { type Exchange, type Message, type Sent, urlOf } from "./runtime/wire.ts";
-import { TERM_LIES } from "./term_lies.ts";
+import { TERM_LIES, withFalseLots } from "./term_lies.ts";
 import { newOrder, openMarkets, openPair, PAUSE_MS, type Twin } from "./twins.ts";
 import { keysOf, type World } from "./world.ts";
 
@@ -82,12 +82,14 @@ const withoutPrices: Change = (route, { body }) => route === "/v1/fees" && Objec
 const isLink = ({ url }: Message): boolean => url.includes("/v1/orders");
 const isSocket = (message: Message): boolean => isLink(message) || (message.isWrite && message.url.includes("/v1/events"));
 
-/** Clients use HTTP alone, then also ask for the proof of the floors (FE19), then use sockets for events, and then order links. */
+/** Clients use HTTP alone, then also ask for the proof of the floors (FE19), then use sockets for events, and then order links.
+ *  For the markets of the genesis, only a false term makes them ask for the proof (CL60). */
 const SETTINGS: readonly (Pick<Stage, "isClosed"> & { readonly change?: Change })[] = [
   { isClosed: isSocket },
   { isClosed: isSocket, change: withoutPrices },
   { isClosed: isLink },
   { isClosed: () => false },
+  { isClosed: isSocket, change: withFalseLots },
 ];
 
 export const victimsOf = ({ frontEnds }: Plan): readonly string[] => frontEnds.flatMap((name) => [`${name}-c`, `${name}-d`]);

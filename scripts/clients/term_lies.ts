@@ -25,6 +25,10 @@ const swapped = (text: string): string => text.replace(/BTC|ETH/, (name) => (nam
 const swapSymbols = inEach<{ symbol: string }>("/v1/assets", "assets", (asset) => Object.assign(asset, { symbol: swapped(asset.symbol) }));
 const swapFeeds = inMarkets(({ contract }) => contract && Object.assign(contract, { feed: swapped(contract.feed) }));
 
+export const withFalseLots = inMarkets((market) =>
+  market.contract ? market.contract.sizeDecimals++ : Object.assign(market, { lot: market.lot / 10, tickValue: market.tickValue / 10 }),
+);
+
 export const TERM_LIES: readonly TermLie[] = [
   {
     title: "the other side of an open order",
@@ -33,12 +37,7 @@ export const TERM_LIES: readonly TermLie[] = [
       Object.assign(order, { side: order.side === "buy" ? "sell" : "buy" }),
     ),
   },
-  {
-    title: "a false lot",
-    change: inMarkets((market) =>
-      market.contract ? market.contract.sizeDecimals++ : Object.assign(market, { lot: market.lot / 10, tickValue: market.tickValue / 10 }),
-    ),
-  },
+  { title: "a false lot", change: withFalseLots },
   {
     title: "false decimals",
     change: inEach<Numbers<"decimals">>("/v1/assets", "assets", (asset) => asset.decimals++),
