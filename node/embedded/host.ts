@@ -6,6 +6,7 @@ import { Worker, workerData } from "node:worker_threads";
 import { CommandFailure, EXIT_CODES, failureOf, messageOf, usageFailure } from "../command/failure.ts";
 import { OWN_RUNTIME } from "../command/paths.ts";
 import { nodeProgramFile } from "../command/prebuild.ts";
+import { disableDebuggerOfProgram } from "../command/signals.ts";
 import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS, THREAD_RESOURCE_LIMITS } from "../limits.ts";
 import { errorFromData } from "../threads/errors.ts";
 import { createChannel, openPort, transferOf } from "../threads/port.ts";
@@ -32,6 +33,7 @@ const FATAL_LEVEL = 60;
 export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
   if (Object.hasOwn(Object(workerData), "sealstoneNode"))
     throw usageFailure("it calls startNode while a node imports it; give the application a file of its own");
+  await disableDebuggerOfProgram();
   const { worker, closeLog } = startThread(setupOf(options), options.logger);
   const ready = Promise.withResolvers<NodeFacts>();
   const outcome = Promise.withResolvers<NodeEnd | CommandFailure>();

@@ -3,7 +3,6 @@
 import type { ReplicaNetworkOptions } from "../../cli/replica_network.ts";
 import type { Client } from "../../client/modules/client.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
-import { disableDebuggerOfProgram } from "../../node/command/signals.ts";
 import type { HostedNode } from "../../node/embedded/host.ts";
 import type { EmbeddedOptions } from "../../node/embedded/interface.ts";
 import { requireSupportedPlatform } from "../../node/operator/platform.ts";
@@ -33,7 +32,6 @@ export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
   const { account, ...ofNode } = { ...options };
   // A wrong account is refused before the node starts. Creating a client makes no request.
   createClient({ account });
-  await disableDebuggerOfProgram();
   const node = await hostNode(ofNode);
   // The program's own node is trusted, so its client needs no checkpoint, however old the chain is (EN5).
   const client = createClient({ url: node.url, chainId: node.chainId, checkpoint: "genesis", account });
