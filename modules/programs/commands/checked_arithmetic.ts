@@ -12,6 +12,7 @@ interface Type {
 
 interface Range {
   readonly source: { readonly isLibrary: boolean; readonly simplePath: string };
+  toString(): string;
 }
 
 interface Node {
@@ -21,6 +22,11 @@ interface Node {
 interface Unary extends Node {
   readonly operator: number;
   readonly operand: Node & { readonly isNumericLiteral: boolean };
+}
+
+interface Binary extends Node {
+  readonly operator: number;
+  readonly left: Node;
 }
 
 /** The part of the class `Compiler` that is used here. */
@@ -34,7 +40,11 @@ interface Compiler {
   makeAdd(left: Code, right: Code, type: Type, node: Node): Code;
   makeSub: Compiler["makeAdd"];
   makeMul: Compiler["makeAdd"];
+  makeDiv: Compiler["makeAdd"];
   makePow: Compiler["makeAdd"];
+  error(code: number, range: Range, message: string): void;
+  compileCallExpressionBuiltin(callee: { readonly internalName: string }, node: Node, type: Type): Code;
+  compileBinaryExpression(node: Binary, type: Type, constraints: number): Code;
   convertExpression(code: Code, from: Type, to: Type, isExplicit: boolean, node: Node): Code;
   compileUnaryPrefixExpression(node: Unary, type: Type, constraints: number): Code;
   compileUnaryPostfixExpression: Compiler["compileUnaryPrefixExpression"];
@@ -49,6 +59,8 @@ export interface AssemblyScript {
   };
   readonly Type: { readonly auto: Type; readonly void: Type };
   readonly Token: Readonly<Record<"Plus" | "Minus" | "Plus_Plus" | "Minus_Minus" | "Plus_Equals" | "Minus_Equals", number>>;
+  readonly DiagnosticCode: { readonly User_defined_0: number };
+  operatorTokenToString(operator: number): string;
   readonly FlowFlags: { readonly UncheckedContext: number };
   readonly ReportMode: { readonly Swallow: number };
 }
@@ -59,6 +71,12 @@ export const RUNTIME_NAME = "index-stub";
 /** These wrap on purpose, and check their own results. */
 const OWN_FILES = [RUNTIME_NAME, "sealstone"];
 
+const ABS = "~lib/builtins/abs";
+const COMPOUND_ASSIGNMENT = /^([-+*/%&|^]|\*\*|<<|>>>?)=$/;
+/** A call, a step or an assignment. */
+const EFFECT = /[\w>)\]]\s*\(|\+\+|--|[^=!<>]=[^=]/;
+const CAST = /(?<![\w.])[iu](8|16|32|64|size)\(/g;
+
 const wrapped = new WeakSet<AssemblyScript>();
 
 /** It changes only compilations with our runtime, and may be called again. */
@@ -67,13 +85,22 @@ export function checkArithmetic(library: AssemblyScript): void {
   wrapped.add(library);
   const { prototype } = library.Compiler;
 
-  function isChecked({ program, currentFlow }: Compiler, type: Type): boolean {
-    const { source } = currentFlow.sourceFunction.declaration.range;
-    if (source.isLibrary || OWN_FILES.includes(source.simplePath) || program.lookup("__checkedAdd") === null) return false;
-    return type.isIntegerValue && !type.isBooleanValue && !currentFlow.is(library.FlowFlags.UncheckedContext);
-  }
+  const isChecked = (compiler: Compiler, type: Type): boolean =>
+    isAuthors(compiler) && type.isIntegerValue && !type.isBooleanValue && !compiler.currentFlow.is(library.FlowFlags.UncheckedContext);
 
-  for (const operator of ["Add", "Sub", "Mul", "Pow"] as const) {
+  const builtin = prototype.compileCallExpressionBuiltin;
+  prototype.compileCallExpressionBuiltin = function (this: Compiler, callee, node, type) {
+    const code = builtin.call(this, callee, node, type);
+    return callee.internalName === ABS && isChecked(this, this.currentType) ? callCheck(this, "Sign", this.currentType, [code]) : code;
+  };
+
+  const binary = prototype.compileBinaryExpression;
+  prototype.compileBinaryExpression = function (this: Compiler, node, type, constraints) {
+    if (COMPOUND_ASSIGNMENT.test(library.operatorTokenToString(node.operator))) refuseEffects(library, this, node.left);
+    return binary.call(this, node, type, constraints);
+  };
+
+  for (const operator of ["Add", "Sub", "Mul", "Div", "Pow"] as const) {
     const plain = prototype[`make${operator}`];
     prototype[`make${operator}`] = function (this: Compiler, left, right, type, node) {
       return isChecked(this, type) ? callCheck(this, operator, type, [left, right]) : plain.call(this, left, right, type, node);
@@ -95,6 +122,7 @@ export function checkArithmetic(library: AssemblyScript): void {
     prototype[`compileUnary${position}Expression`] = function (this: Compiler, node, type, constraints) {
       const { Token, Type, ReportMode } = library;
       if (node.operator === Token.Plus_Plus || node.operator === Token.Minus_Minus) {
+        refuseEffects(library, this, node.operand);
         const own = this.resolver.resolveExpression(node.operand, this.currentFlow, Type.auto, ReportMode.Swallow);
         const wantsOld = position === "Postfix" && type !== Type.void;
         if (own !== null && isChecked(this, own)) return this.compileExpression(stepOf(library, node, { wantsOld }), type, constraints);
@@ -104,6 +132,17 @@ export function checkArithmetic(library: AssemblyScript): void {
       return isNegation && isChecked(this, this.currentType) ? callCheck(this, "Negation", this.currentType, [code]) : code;
     };
   }
+}
+
+function isAuthors({ program, currentFlow }: Compiler): boolean {
+  const { source } = currentFlow.sourceFunction.declaration.range;
+  return !source.isLibrary && !OWN_FILES.includes(source.simplePath) && program.lookup("__checkedAdd") !== null;
+}
+
+/** The compiler evaluates the target of `+=` or `++` twice. So `a[next()] += 1` would read one element, and write another. */
+function refuseEffects({ DiagnosticCode }: AssemblyScript, compiler: Compiler, { range }: Node): void {
+  if (!isAuthors(compiler) || !EFFECT.test(range.toString().replace(CAST, "("))) return;
+  compiler.error(DiagnosticCode.User_defined_0, range, "this would be evaluated twice; store the index or the object in a variable first");
 }
 
 function callCheck(compiler: Compiler, name: string, type: Type, operands: readonly Code[]): Code {

@@ -67,6 +67,10 @@ function requireFit(fits: bool): void {
   return product;
 }
 
+@global function __checkedDiv<T>(left: T, right: T): T {
+  return isSigned<T>() && right == <T>-1 ? __checkedSub<T>(0, left) : <T>(left / right);
+}
+
 @global function __checkedPow<T>(base: T, exponent: T): T {
   requireFit(exponent >= 0);
   if (exponent == 0) return 1;
@@ -81,7 +85,7 @@ function requireFit(fits: bool): void {
   return result;
 }
 
-/** For the signed side of a conversion that the source does not ask for. */
+/** For the result of `abs`, and the signed side of a conversion that the source does not ask for. */
 @global function __checkedSign<T>(value: T): T {
   requireFit(value >= 0);
   return value;

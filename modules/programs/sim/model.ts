@@ -128,7 +128,7 @@ class Model {
     bank.take({ amount: parameters.deposit });
     const record = { code, deployer: sender.id, deposit: parameters.deposit, height: block.height, timerMs: 0, cells: 0, name };
     tables.instances.put({ program }, record);
-    this.#fund(program, bank.feeAsset, 0n);
+    if (prepared.canSpend || !this.#context.changes.paymentsAskedFor) this.#fund(program, bank.feeAsset, 0n);
     if (creation.amount > 0n) this.#fund(program, creation.asset, creation.amount);
     emit.created({ program, deployer: sender.id, code, name });
     return runs ? this.#run(prepared, { ...creation, program, method: "init" }, sender.id).result : "ok";

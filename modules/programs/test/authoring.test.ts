@@ -160,6 +160,8 @@ const OPERATORS = {
   "x -= y": (x, y) => x - y,
   "x *= y": (x, y) => x * y,
   "x = x ** y": (x, y) => (y < 0n ? undefined : x ** (y > 99n ? 98n + (y % 2n) : y)),
+  "if (y != 0) x /= y": (x, y) => (y === 0n ? x : x / y),
+  "x = abs(x)": (x) => (x < 0n ? -x : x),
   "x = -x": (x) => -x,
   "x++": (x) => x + 1n,
   "y = x--; x = y": (x, _, fits) => (fits(x - 1n) ? x : undefined),
@@ -196,4 +198,8 @@ t.test("VM24: an integer of any type either has the exact result, or fails the c
     }
   }
   t.same([call("owed", inputOf(5n)).ok, call("owed", inputOf(-5n)).ok], [true, false], "a negative number becomes no amount");
+  const changing = (text) =>
+    compileText(`import { input } from "./sealstone"; export function go(): void { const a = [1, 2]; let i = input().u8(); ${text}; }`);
+  for (const text of ["a[input().u8()] += 1", "a[i++]--"]) await t.rejects(changing(text), /would be evaluated twice/, text);
+  await t.resolves(changing("a[i32(i) * (i + 1)] += 1"));
 });

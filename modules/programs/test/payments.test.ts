@@ -1,6 +1,7 @@
 /** VM25: money reaches only a method that asks for it. */
 
 import t from "tap";
+import { transfer } from "../../../client/operations.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import { USD } from "../../margin/test/margin_fixture.ts";
 import { programIdOf } from "../crypto/program_ids.ts";
@@ -29,10 +30,11 @@ for (const revision of [4, LATEST_REVISION]) {
     fixture.deploy("jar", CODE);
     const payment = { asset: USD, amount: 500n };
     const calls = ["helped", "plain"].map((method) => callOf("jar", { method, ...payment }));
+    fixture.run([["bob", transfer({ to: programIdOf("jar"), asset: USD, amount: 7n })]], 1_000);
     for (const slots of [...calls, creationOf("second", CODE, payment)]) fixture.run([["alice", slots]], 1_000);
     t.same(
       ["jar", "second"].map((name) => fixture.balanceOf(programIdOf(name)) ?? 0n),
-      changesOf(revision).paymentsAskedFor ? [500n, 0n] : [1_000n, 500n],
+      changesOf(revision).paymentsAskedFor ? [500n, 0n] : [1_007n, 500n],
     );
   });
 }

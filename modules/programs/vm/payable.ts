@@ -1,4 +1,4 @@
-/** VM25: which methods take a payment. */
+/** VM25: which methods take a payment, and which programs can pass money on. */
 
 import type { ParsedModule } from "../wire/wasm/module_reader.ts";
 import { OP } from "../wire/wasm/opcodes.ts";
@@ -20,3 +20,8 @@ export function payableOf({ importedFunctions, bodies, elements, exports }: Pars
   for (const callee of asking) for (const caller of callers.get(callee) ?? []) asking.add(caller);
   return exports.filter(({ index }) => asking.has(index)).map(({ name }) => name);
 }
+
+const SPENDING_CALLS: readonly string[] = ["transfer", "operate", "setTimer"];
+
+/** Without one of these host calls, whatever reaches a program's account stays there. */
+export const canSpend = ({ importedFunctions }: ParsedModule): boolean => importedFunctions.some((name) => SPENDING_CALLS.includes(name));

@@ -7,13 +7,14 @@ import { INSTANCE_FUEL } from "../wire/wasm/limits.ts";
 import { type ParsedModule, readModule } from "../wire/wasm/module_reader.ts";
 import { engine } from "./engine.ts";
 import { instrument } from "./instrumenter.ts";
-import { payableOf } from "./payable.ts";
+import { canSpend, payableOf } from "./payable.ts";
 
 export interface Prepared {
   /** The exports but for `_start`. */
   readonly methods: readonly string[];
   /** VM25: those that take a payment. */
   readonly payable: readonly string[];
+  readonly canSpend: boolean;
   readonly codeBytes: number;
   /** VM5: what a call costs before its first instruction. */
   readonly fuelMin: number;
@@ -35,7 +36,14 @@ export function prepareUnder(code: Uint8Array, rules: Rules): Preparation {
     const methods = parsed.exports.map(({ name }) => name).filter((name) => name !== START_EXPORT);
     return {
       ok: true,
-      program: { methods, payable: payableOf(parsed), codeBytes: code.length, fuelMin: instanceFuelOf(parsed) + code.length, module },
+      program: {
+        methods,
+        payable: payableOf(parsed),
+        canSpend: canSpend(parsed),
+        codeBytes: code.length,
+        fuelMin: instanceFuelOf(parsed) + code.length,
+        module,
+      },
     };
   } catch (error) {
     if (error instanceof Refusal) return { ok: false, reason: error.message };
