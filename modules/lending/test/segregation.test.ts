@@ -4,6 +4,7 @@
 import t from "tap";
 import { linked } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { atVersion } from "../../../types/modules/versions.ts";
 import { margin } from "../../margin/api.ts";
 import { MIXED_MATCH_SECONDS, MIXED_OFFER_SECONDS } from "../../margin/limits.ts";
 import { activeOf, BTC, DOLLAR, ETH, idOf, nextMarginOf, op, order, USD } from "../../margin/sim/fixture.ts";
@@ -85,7 +86,8 @@ t.test("X423: under portfolio margin, collateral backs every perpetual but an is
 
 t.test("X420, X425: only the venue switches, with a last day ahead, and nothing switches back", async (t) => {
   const fixture = open({ version: 2 });
-  const withKind = (kind) => plannedModuleOf(margin, { ...activeOf(fixture.ledger, margin).parameters, takerPpm: 1, margin: kind });
+  const withKind = (kind) =>
+    plannedModuleOf(atVersion(margin, 4), { ...activeOf(fixture.ledger, margin).parameters, takerPpm: 1, margin: kind });
   fixture.upgrade(nextMarginOf(fixture.ledger));
   t.throws(() => fixture.upgrade(withKind("segregated")), /announce segregateMargin/);
   t.equal(fixture.send("bob", segregate(fixture.timeMs + DAY_MS)), "notApproved");
