@@ -73,7 +73,7 @@ const withoutDescriptions = {
   enforce: "pre",
   transform(code, id) {
     if (
-      !/\/(types\/(rpc\/\w+|\w+\/(history_)?routes|fees\/(forecast|gas_route)|modules\/declaration_json)|wire\/((history_)?routes|query_outputs))\.ts$/.test(
+      !/\/(types\/(rpc\/\w+|\w+\/(history_)?routes|markets\/(pretrade_route|terms_proof)|fees\/(forecast|gas_route)|modules\/declaration_json)|wire\/((history_)?routes|query_outputs))\.ts$/.test(
         id,
       )
     )
@@ -94,7 +94,15 @@ const withoutUnusedSchemas = {
       : undefined,
 };
 
-/** The page has its own words for margin's errors, and sends no operation of the other three modules. A
+/** These files only build schemas and declarations, partly through helpers that the bundler cannot see through. A page that uses none of a file's exports
+ *  loads none of it. */
+const withoutUnusedFiles = {
+  name: "without-unused-files",
+  transform: (_code, id) =>
+    /\/(client\/bundle_answers|types\/(rpc\/bundles|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers)\.ts$/.test(id) ? { moduleSideEffects: false } : undefined,
+};
+
+/** The page has its own words for the errors of margin and the markets (LG14), and sends no operation of the other three modules. A
  *  declaration's hash does not cover the hints. */
 const withoutHints = {
   name: "without-advice",
@@ -102,6 +110,8 @@ const withoutHints = {
   transform(code, id) {
     const stripped = (errors) => errors.replace(/^( +\w+):\s+["`](.*\+\n)*.*["`],$/gm, '$1: "Not shown.",');
     if (id.endsWith("/modules/margin/wire/errors.ts")) return stripped(code);
+    if (id.endsWith("/client/markets/context.ts"))
+      return code.replace(/\.\.\.MARKET_CODE_DESCRIPTIONS\[.*?\]/, 'meaning: name, advice: "Not shown."');
     if (!/\/(types\/venue\/venue|modules\/(oracles|options)\/api)\.ts$/.test(id)) return undefined;
     return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, stripped);
   },
@@ -169,9 +179,10 @@ const withoutUnusedMethods = {
       return code
         .replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "")
         .replace(/^ {6}(async )?retire\b.*\n( {7}.*\n)+ {6}\},\n/m, "");
+    if (id.endsWith("/client/rpc.ts")) return code.replace(/^ {4}(forecast|submitBundle|bundle|builder): .*\n(( {6}.*\n)+ {4}\},\n)?/gm, "");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
     return code
-      .replace(/^ {4}(pay|balance|deposits|barrier|watch|faucet): .*\n|^ {2}const barrier = .*\n/gm, "")
+      .replace(/^ {4}(pay|balance|deposits|cold|revive|barrier|watch|faucet): .*\n|^ {2}const barrier = .*\n/gm, "")
       .replace(/createSession\(options, .*\);/, "createSession(options);")
       .replace(/withJoinedOrders\((.*), session\)/, "$1");
   },
@@ -207,6 +218,12 @@ const TRADING_PARTS = {
   test: /\/(margin\/(panel\/(host|notifications\/\w+|screen\/(?!screen|portfolio|profit)\w+)|client\/(preview|history_views)|wire\/history_routes)|markets\/panel\/(book|order_words|responses)|use_polled|dashboard\/(notifications|watch_account))\.tsx?$/,
 };
 
+/** The small files with which the worker checks tables, terms and fees, for the same reason. */
+const TABLE_PROOFS = {
+  name: "table-proofs",
+  test: /\/(client\/(genesis_assets|terms_proof|floor_proof|modules\/(failures|served_declaration|table_proof))|crypto\/table_proof|types\/(assets\/symbols|markets\/terms_proof|modules\/(table_layout|versions)))\.ts$/,
+};
+
 /** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */
 export const settingsOf = ({ folder, plugins }) => ({
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
@@ -218,6 +235,7 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutChartMethods,
     withoutDescriptions,
     withoutUnusedSchemas,
+    withoutUnusedFiles,
     withoutHints,
     withoutRevisionWarnings,
     withoutRowRules,
@@ -236,7 +254,7 @@ export const settingsOf = ({ folder, plugins }) => ({
         chunkFileNames: (chunk) => `assets/${isLazy(chunk) ? "lazy-" : ""}[name]-[hash].js`,
         codeSplitting: {
           includeDependenciesRecursively: false,
-          groups: [{ name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] }, TRADING_TERMS, TRADING_PARTS],
+          groups: [{ name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] }, TRADING_TERMS, TRADING_PARTS, TABLE_PROOFS],
         },
       },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
