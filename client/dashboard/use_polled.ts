@@ -1,7 +1,7 @@
 /** Hooks for data that is pushed or polled. Pages keep showing the last value while the node is lost, and say so. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import { request } from "../http.ts";
+import { isNotFound, nodeLacks, refusalOf, request } from "../http.ts";
 import { type Watched, watch } from "./watch.ts";
 
 export interface Polled<Value> {
@@ -24,25 +24,34 @@ const DEADLINE_MS = 5_000;
 /** One failure may be a busy node. */
 const FAILURES_TOLERATED = 1;
 
-async function fetchJson(url: string, signal: AbortSignal): Promise<unknown> {
+type IsAbsent = typeof isNotFound;
+
+async function fetchJson(url: string, signal: AbortSignal, isAbsent: IsAbsent): Promise<unknown> {
   const response = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: DEADLINE_MS, signal });
   if (!response.ok) return undefined;
-  const { httpStatus, json } = response.value;
-  return httpStatus < 300 ? json : httpStatus === 404 ? null : undefined;
+  if (response.value.httpStatus < 300) return response.value.json;
+  return isAbsent({ ok: false, failure: refusalOf(response.value) }) ? null : undefined;
 }
 
-/** `read` gets null for each item that the node lacks. */
-export function loadAll<Value>(urls: readonly string[], read: (values: readonly unknown[]) => Value | null | undefined): Load<Value> {
+/** CL51: `read` gets null for each item that the node names as absent. Any other 404 is no usable response. */
+export function loadAll<Value>(
+  urls: readonly string[],
+  read: (values: readonly unknown[]) => Value | null | undefined,
+  isAbsent: IsAbsent = isNotFound,
+): Load<Value> {
   const load = async (signal: AbortSignal) => {
-    const values = await Promise.all(urls.map((url) => fetchJson(url, signal)));
+    const values = await Promise.all(urls.map((url) => fetchJson(url, signal, isAbsent)));
     return values.includes(undefined) ? undefined : read(values);
   };
   return Object.assign(load, { pushed: { topics: urls.map((url) => url.slice(url.lastIndexOf("/v1/"))), read } });
 }
 
 /** `read` may return null too. */
-export const loadJson = <Value>(url: string, read: (json: unknown) => Value | null | undefined): Load<Value> =>
-  loadAll([url], ([json]) => (json === null ? null : read(json)));
+export const loadJson = <Value>(url: string, read: (json: unknown) => Value | null | undefined, isAbsent?: IsAbsent): Load<Value> =>
+  loadAll([url], ([json]) => (json === null ? null : read(json)), isAbsent);
+
+/** For what only a node with a history has. Null means that this node does not keep it, and says nothing about the chain. */
+export const loadHistory = <Value>(url: string, read: (json: unknown) => Value | undefined): Load<Value> => loadJson(url, read, nodeLacks);
 
 /** The same request on another schedule, and without its topics. */
 export const loadOn = <Value>(load: Load<Value>, schedule: NonNullable<Load<Value>["schedule"]>): Load<Value> =>

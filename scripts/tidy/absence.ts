@@ -5,7 +5,7 @@ import { type Finding, lineOfNode, type Project, type SourceFile, walk } from ".
 
 /** The code that asks nodes for a user. */
 const ASKING = /^(client|integrations|cli|node\/cli|modules\/\w+\/(client|commands))\//;
-const EXEMPT = /^client\/http\.ts$|^client\/dashboard\//;
+const EXEMPT = /^client\/http\.ts$/;
 
 const BARE_NOT_FOUND = /(^|\.)(code [!=]== "notFound"|httpStatus [!=]== 404)$/;
 const EMPTY = /^(\[\]|false|0n?)$/;

@@ -15,6 +15,7 @@ Object.assign(globalThis, {
   },
 });
 const { pageFeed } = await import("../../../client/dashboard/watch.ts");
+const { loadHistory, loadJson } = await import("../../../client/dashboard/use_polled.ts");
 const { watchHealth } = await import("../../../modules/margin/panel/screen/watch_health.ts");
 
 const account = "ab".repeat(32);
@@ -68,4 +69,21 @@ t.test("PF5: health is read when the account or a price changes, near liquidatio
     t.equal(node.reads, reads, name);
   }
   t.equal(listeners.size, 0);
+});
+
+t.test("CL51: a page takes only a 404 that names the missing thing for absence", async (t) => {
+  t.teardown(() => mock.reset());
+  const cases = [
+    ["an absent subaccount", { code: "notFound", missing: "subaccount" }, [null, null]],
+    ["a node without a history", { code: "notFound", message: "this node keeps no events" }, [undefined, null]],
+    ["a node without the route", { code: "notFound", missing: "route" }, [undefined, null]],
+    ["a gateway", { code: "notServed" }, [undefined, undefined]],
+    ["a proxy", undefined, [undefined, undefined]],
+  ];
+  for (const [name, error, expected] of cases) {
+    mock.method(globalThis, "fetch", async () => new Response(error ? JSON.stringify({ error }) : "Not Found", { status: 404 }));
+    const loads = [loadJson, loadHistory].map((load) => load("http://127.0.0.1/v1/tickers", (json) => json)(new AbortController().signal));
+    t.strictSame(await Promise.all(loads), expected, name);
+    mock.reset();
+  }
 });

@@ -5,7 +5,7 @@ import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { useVerdict } from "../../../../client/dashboard/proof/prove.ts";
 import { asShown, Seal } from "../../../../client/dashboard/proof/seal.tsx";
 import type { Done } from "../../../../client/dashboard/session.ts";
-import { loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { loadHistory, usePolled } from "../../../../client/dashboard/use_polled.ts";
 import { countOf, dateText } from "../../../../client/dashboard/words.ts";
 import type { ProvenEvent } from "../../../../client/market_proof.ts";
 import { HISTORY_PAGE_MAX } from "../../../../types/markets/history_routes.ts";
@@ -41,7 +41,7 @@ export async function readPages<Entry>(
   let pages = 0;
   let failures = 0;
   while (failures < TRIES && !signal.aborted) {
-    const page = await loadJson(`${url}count=${HISTORY_PAGE_MAX}${before}`, read)(signal);
+    const page = await loadHistory(`${url}count=${HISTORY_PAGE_MAX}${before}`, read)(signal);
     if (page === null) return undefined;
     if (page === undefined) {
       await new Promise((resolve) => setTimeout(resolve, 500 * ++failures));
@@ -66,7 +66,7 @@ export function Past({ screen, own, tab, isSpot }: PastProps) {
   const history = sources[name] as History;
   const read = (json: unknown) => history.read(json, screen.catalog);
   const path = `${history.pathOf(own)}count=${ROWS_SHOWN}${beforeOf(cursors.at(-1))}`;
-  const { value: page, staleSinceMs } = usePolled(path, loadJson(screen.node + path, read), EVERY_MS);
+  const { value: page, staleSinceMs } = usePolled(path, loadHistory(screen.node + path, read), EVERY_MS);
   const isProven = tab === "Fills";
   const heads = headsOf(history);
   const rows = withAmendments(page?.entries ?? [], own.orders).map(({ cells, fill }, at) => [

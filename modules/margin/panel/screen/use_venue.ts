@@ -4,7 +4,7 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { isSettled, type MarketInfo } from "../../../../client/catalog.ts";
 import { attention } from "../../../../client/dashboard/attention.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
-import { type Load, loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
+import { type Load, loadHistory, loadJson, usePolled } from "../../../../client/dashboard/use_polled.ts";
 import { objectOf } from "../../../../client/json.ts";
 import { t } from "../../../../types/schema/index.ts";
 import { bookOf, type ShownBook, type Ticker, tickersOf } from "../../../markets/panel/responses.ts";
@@ -42,7 +42,7 @@ export const useContracts = (node: string, { isWanted }: { readonly isWanted: bo
 export function useVenue(props: Pick<ScreenProps, "node" | "catalog">): Venue {
   const { node } = props;
   const listed = useContracts(node, { isWanted: hasMargin(props) });
-  const tickers = usePolled("tickers", loadJson(`${node}/v1/tickers`, tickersOf), 2 * EVERY_MS);
+  const tickers = usePolled("tickers", loadHistory(`${node}/v1/tickers`, tickersOf), 2 * EVERY_MS);
   return {
     contracts: !hasMargin(props) || listed.value === null ? [] : listed.value?.contracts,
     tickers: new Map(tickers.value?.map((ticker) => [ticker.market, ticker])),
