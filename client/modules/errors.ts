@@ -40,7 +40,7 @@ export class ClientError extends Error {
   readonly mayHappenUntil: Height | "never";
   /** The transaction was encrypted and given to a node, so others may have read it, or still may. They could get ahead of a new one. */
   readonly mayBePublic: boolean;
-  /** If `type` is "executed". */
+  /** If `type` is "executed", or if a read fails after the transaction has succeeded. */
   declare readonly receipt: Receipt | undefined;
   /** If `type` is "unfinished". It is not enumerable, so that logs do not show bytes that can still be submitted. */
   declare readonly transaction: PreparedTransaction | undefined;

@@ -81,11 +81,12 @@ export async function placePerpetual(context: MarginContext, side: Side, request
 
 /** The cancel does not wait for the reads that look for brackets. */
 export async function cancelWithBrackets(context: MarginContext, request: CancelRequest = {}): Promise<ProvableReceipt> {
-  const finding = findEntries(context, request).catch(() => undefined);
+  const finding = Promise.allSettled([findEntries(context, request)]);
   const receipt = await cancel(context, request);
-  const found = await finding;
-  if (found === undefined) return receipt;
-  const { account, entries } = found;
+  const [found] = await finding;
+  if (found.status === "rejected") await requireNoUnlinkedExits(context, request, { receipt, cause: found.reason });
+  if (found.status === "rejected" || found.value === undefined) return receipt;
+  const { account, entries } = found.value;
   const { triggers: open } = await context.funded(account);
   async function unusedOf(entry: Entry): Promise<readonly StoredTrigger[]> {
     const market = await context.market(entry.market);
@@ -208,6 +209,19 @@ async function findEntries(context: MarginContext, { id, market: name, subaccoun
   const cancelled = orders.filter((each) => each.id === (id ?? each.id) && each.market === (market ?? each.market));
   const entries = cancelled.filter((each) => triggers.some((trigger) => isUnlinkedExitOf(each, trigger)));
   return entries.length === 0 ? undefined : { account, entries };
+}
+
+/** CL51: the cancelled orders could not be read, and are gone now. So only an account without such exits is known to have none left over. */
+async function requireNoUnlinkedExits(
+  context: MarginContext,
+  { subaccount, market }: CancelRequest,
+  details: { readonly receipt: ProvableReceipt; readonly cause: unknown },
+): Promise<void> {
+  const [health] = await Promise.allSettled([context.accountOf({ subaccount, market }).then((account) => context.health(account))]);
+  if (health.status === "fulfilled" && !health.value?.triggers.some(mayBeUnlinkedExit)) return;
+  const advice = "List the triggers, and cancel each stop-loss and take-profit that protects nothing.";
+  const message = `The cancel was executed, but no node said whether a bracket is left over. ${advice}`;
+  throw new ClientError(message, { type: "read", reason: "unanswered", advice, ...details });
 }
 
 function cancelTriggers(

@@ -97,7 +97,9 @@ async function resultsOf(sent: ReadonlyMap<number, Promise<Sent>>, retry: Client
     .flatMap((each): unknown[] => (each.status === "rejected" ? [each.reason] : []))
     .filter((each) => !(each instanceof ClientError && each.reason === "subaccountNotFound"));
   if (errors.length === 0) return settled.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
-  const error = errors.find((each) => each instanceof ClientError && each.mayHappenUntil !== "never") ?? errors[0];
+  // A read that fails after one cancel has succeeded must not hide the failure of another.
+  const failed = errors.find((each) => !(each instanceof ClientError && each.type === "read" && each.receipt !== undefined));
+  const error = errors.find((each) => each instanceof ClientError && each.mayHappenUntil !== "never") ?? failed ?? errors[0];
   throw error instanceof ClientError ? withRetry(error, retry) : error;
 }
 

@@ -22,6 +22,7 @@ t.test("use(margin), use(markets): brackets, amending and the histories", async 
   await maker.sell({ market, size: "5", price: "50100", mode: "postOnly", ...FAST });
   await t.test("X235: a bracket follows its resting entry", (t) => checkResting(t, venue));
   await t.test("X235: a cancel keeps the bracket of an entry that has traded, although the index lags", (t) => checkLagging(t, venue));
+  await t.test("CL51: a cancel says so if it cannot read whether a bracket is left over", (t) => checkUnread(t, venue));
   await t.test("X235: a bracket's stop closes the position, and ends the take-profit", (t) => checkStopped(t, venue));
   await t.test("X16: a spot order is amended", (t) => checkSpot(t, venue));
   await t.test("X232: the commands", { skip: OWN_RUNTIME === "deno" }, (t) => checkCommands(t, venue));
@@ -67,6 +68,25 @@ async function checkLagging(t: Test, { clientOf }: ServedVenue): Promise<void> {
   lag.next = lag.last;
   await perps.cancel({ id, ...own });
   t.match(await perps.health({ subaccount: 7 }), { positions: [{ size: "0.040" }], triggers: [{ kind: "stop" }] });
+}
+
+async function checkUnread(t: Test, { clientOf }: ServedVenue): Promise<void> {
+  let refusals = 0;
+  const fetchRefusing = async (url: string, init: RequestInit): Promise<Response> =>
+    url.includes("/queries/health") && refusals-- > 0 ? new Response(null, { status: 403 }) : fetch(url, init);
+  const perps = clientOf(TRADER, { fetch: fetchRefusing }).margin;
+  const own = { market, subaccount: 8, ...FAST };
+  await perps.deposit({ amount: "1000", subaccount: 8, ...FAST });
+  async function cancelWith(count: number) {
+    refusals = 0;
+    const { id } = await perps.buy({ size: "0.1", price: "49400", stopLoss: "40000", mode: "postOnly", ...own });
+    refusals = count;
+    return perps.cancel({ id, ...own });
+  }
+  await t.resolves(cancelWith(1), "a second read shows that nothing is left");
+  await t.rejects(cancelWith(Infinity), { type: "read", message: /^The cancel was executed, but/, receipt: { results: ["ok"] } });
+  refusals = 0;
+  t.same(await perps.orders({ subaccount: 8 }), []);
 }
 
 async function checkStopped(t: Test, { clientOf, setMark }: ServedVenue): Promise<void> {

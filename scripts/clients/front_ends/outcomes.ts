@@ -12,6 +12,8 @@ export async function toldOf(call: Promise<unknown>, { retries }: { readonly ret
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     if (error.reason === "resultLost") return { type: "unknown", text: error.reason };
+    // A cancel has succeeded, and a read after it has failed.
+    if (error.type === "read" && error.receipt !== undefined) return { type: "unknown", text: error.reason };
     if (error.mayHappenUntil === "never") return { ...refusalOf(error.reason), mayBePublic: error.mayBePublic };
     return retries === 0 ? { type: "undecided", text: error.reason } : toldOf(error.retry(), { retries: retries - 1 });
   }
