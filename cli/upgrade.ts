@@ -159,7 +159,7 @@ async function submit(files: readonly string[], options: SubmitOptions): Promise
   const account = await readSigner(options);
   const list = await fetchModules(options);
   const { signed, report } = await readProposal(files, list, options);
-  requireSafeReplacements(signed.plan.modules, await plannableModules(options));
+  requireSafeReplacements(signed.plan.modules, await plannableModules(options), list);
   const { signedWeight, neededWeight } = report.signatures;
   const count = report.result === "planQuorum" ? ` They have the weight ${signedWeight} of ${neededWeight} that is needed.` : "";
   if (report.result !== "ok") throw usageFailure(printable(`not submitted: ${report.result}: ${report.advice}${count}`));

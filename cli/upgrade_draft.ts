@@ -48,7 +48,8 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
       throw usageFailure(`the chain runs version ${latest} of ${api.name} already`);
     // Naming the revision or the markets can only mean their next version.
     const next = active === 0 && !isRevision ? latest : Math.min(active + 1, latest);
-    const version = isRevision || api.legacy !== undefined ? next : plannedVersionOf(api, active);
+    const skipping = modules.findLast((each) => active > 0 && each.api.name === api.name && each.api.follows === active)?.api;
+    const version = isRevision || api.legacy !== undefined ? next : (skipping?.version ?? plannedVersionOf(api, active));
     const present = active === version && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
     const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
     const kept = present && (planPresent?.(present.parameters as Readonly<Record<string, unknown>>) ?? present.parameters);

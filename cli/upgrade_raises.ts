@@ -6,6 +6,7 @@ import type { ModuleCommands } from "../node/cli/commands.ts";
 import type { PlannableModule } from "../node/config/named_modules.ts";
 import { VERSIONS_ADVICE } from "../node/operator/revision_text.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
+import { successorOf } from "../types/modules/replacement.ts";
 import { RAISE_HEIGHTS_APART, REVISION_MODULES, revision } from "../types/modules/revision.ts";
 import { openAt } from "../types/revisions.ts";
 import type { ModulesResponse } from "../types/rpc/module_routes.ts";
@@ -40,7 +41,7 @@ export function raisesOf(list: Listed, modules: Modules): readonly Raise[] {
     const present = versions.find((each) => declarationHashOf(each) === active?.declarationHash);
     const isRevision = REVISION_MODULES.includes(next);
     const from = isRevision && active === undefined ? 0 : present?.version;
-    if (from !== version - 1) return [];
+    if (from === undefined || (isRevision ? from !== version - 1 : successorOf(from, versions) !== next)) return [];
     const changes =
       isRevision || present === undefined
         ? fixesOf(version, ["kernel", ...running.map((each) => each.name)])

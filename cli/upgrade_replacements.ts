@@ -1,17 +1,25 @@
-/** UP18 in `sealstone upgrade`: refuses a version that loses rows or numbers unnamed, and lists the rows that a plan deletes. */
+/** UP18, UP19 in `sealstone upgrade`: refuses a version that loses rows or numbers unnamed, and lists the rows that a plan deletes. */
 
 import { createRouteCaller } from "../client/route_caller.ts";
-import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
+import { findKnown, withAllVersions } from "../ledger/upgrades/known_modules.ts";
 import { printable } from "../node/cli/client.ts";
 import { answered, baseUrlOf, type NodeChoice } from "../node/cli/node_option.ts";
 import { usageFailure } from "../node/command/failure.ts";
 import type { ModuleApi, TableFate } from "../types/modules/declaration.ts";
-import { findReplacementError, type Replacement, replacedTablesOf } from "../types/modules/replacement.ts";
+import {
+  droppedVersionText,
+  findReplacementError,
+  followedVersionOf,
+  type Replacement,
+  replacedTablesOf,
+} from "../types/modules/replacement.ts";
+import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
 import { type ModulesResponse, tableRoutesOf } from "../types/rpc/module_routes.ts";
 
-type Known = readonly { readonly api: ModuleApi }[];
+type Known = readonly { readonly api: ModuleApi; readonly isApplication?: boolean }[];
+type Listed = Pick<ModulesResponse, "modules" | "lastPlan">;
 /** Of a plan file, or of a signed plan. */
-type Entry = { readonly version: number } & ({ readonly name: string } | { readonly id: number });
+type Entry = { readonly name: string; readonly version: number } | PlannedModule;
 
 export interface ReplacedTable {
   readonly module: string;
@@ -26,19 +34,42 @@ export interface ReplacedTable {
 const KEYS_SHOWN = 10;
 const LIST_DEADLINE_MS = 30_000;
 
-/** A chain before revision 5 would apply such a plan, so no option overrides this. Throws CommandFailure "usage". */
-export function requireSafeReplacements(entries: readonly Entry[], known: Known): void {
-  const errors = replacementsOf(entries, known).flatMap((replacement) => findReplacementError(replacement) ?? []);
+/** A chain before revision 5 would apply such a plan, so no option overrides this. `list` is undefined without a node.
+ *  Throws CommandFailure "usage". */
+export function requireSafeReplacements(entries: readonly Entry[], known: Known, list: Listed | undefined): void {
+  const errors = [
+    ...entries.flatMap((entry) => (list && isOfApplication(entry, known) && findRepeatError(entry, list)) || []),
+    ...replacementsOf(entries, known).flatMap((replacement) => findReplacementError(replacement) ?? []),
+  ];
   if (errors.length > 0) throw usageFailure(errors.join("\n"));
+}
+
+/** Without `--application`, an unknown module without parameters is taken for one. */
+function isOfApplication(entry: Entry, known: Known): boolean {
+  if (!("id" in entry)) return known.some(({ api, isApplication }) => api.name === entry.name && isApplication === true);
+  const module = findKnown(known, entry);
+  return module === undefined ? entry.parameters.length === 0 : module.isApplication === true;
+}
+
+/** A version of an application gets one plan, whether that is applied or dropped. */
+function findRepeatError(entry: Entry, { modules, lastPlan }: Listed): string | undefined {
+  const { version } = entry;
+  const isSame = (each: { readonly id: number; readonly name: string | null; readonly version: number }): boolean =>
+    each.version === version && ("id" in entry ? each.id === entry.id : each.name === entry.name);
+  const active = modules.find(isSame);
+  if (active !== undefined)
+    return `the chain runs version ${version} of ${active.name} already; a plan needs the file of the next version, with --application`;
+  const dropped = lastPlan?.isApplied === false ? lastPlan.modules.find(isSame) : undefined;
+  return dropped && droppedVersionText({ name: printable(dropped.name ?? `module ${dropped.id}`), version });
 }
 
 /** The tables of the running chain that these versions replace. Throws CommandFailure, also as `requireSafeReplacements` does. */
 export async function fetchReplacedTables(
   entries: readonly Entry[],
-  { list, modules }: { readonly list: Pick<ModulesResponse, "modules">; readonly modules: Known },
+  { list, modules }: { readonly list: Listed; readonly modules: Known },
   choice: NodeChoice,
 ): Promise<readonly ReplacedTable[]> {
-  requireSafeReplacements(entries, modules);
+  requireSafeReplacements(entries, modules, list);
   const replaced: ReplacedTable[] = [];
   for (const { previous, next } of replacementsOf(entries, modules)) {
     if (!list.modules.some(({ id, version }) => id === previous.id && version === previous.version)) continue;
@@ -77,7 +108,8 @@ function replacementsOf(entries: readonly Entry[], known: Known): readonly Repla
   const apis = withAllVersions(known).map(({ api }) => api);
   return entries.flatMap((entry) => {
     const versions = apis.filter(({ id, name }) => ("id" in entry ? id === entry.id : name === entry.name));
-    const [previous, next] = [entry.version - 1, entry.version].map((version) => versions.find((api) => api.version === version));
+    const next = versions.find(({ version }) => version === entry.version);
+    const previous = next && versions.find(({ version }) => version === followedVersionOf(next));
     return previous === undefined || next === undefined ? [] : { previous, next };
   });
 }

@@ -55,7 +55,7 @@ export async function signPlan(path: string, options: SignOptions, modules: read
   if (chain !== undefined && chain.chainId !== file.chainId)
     throw usageFailure(`${path} is a plan for chain ${file.chainId}, and ${nameOf(chain.node)} runs chain ${chain.chainId}`);
   if (chain !== undefined) requireTrueNames(file, chain.names);
-  requireSafeReplacements(file.plan.modules, modules);
+  requireSafeReplacements(file.plan.modules, modules, chain?.list);
   const check =
     chain === undefined ? NO_NODE : await orWithout(options.node, checkPlan({ plan: file.plan, signatures: [] }, chain), NO_NODE);
   const obstacle = findObstacle(check);
@@ -85,7 +85,7 @@ async function reachChain(
   if (node === undefined) return undefined;
   async function ask(choice: { readonly node: string }) {
     const list = await fetchModules({ ...choice, chain: own.ownChain });
-    return { ...choice, chainId: list.chainId, names: await fetchPlanNames(choice, list) };
+    return { ...choice, chainId: list.chainId, list, names: await fetchPlanNames(choice, list) };
   }
   return orWithout(given, ask({ node }), undefined);
 }

@@ -285,6 +285,7 @@ export class KernelModel {
       active: this.#active.map(({ planned }) => planned),
       validators: validators(),
       verify,
+      maySkip: this.changes().namedReplacements,
     });
   }
 
@@ -364,7 +365,8 @@ export class KernelModel {
       assert(module.handlers.price === undefined, `the auditor does not model the price hook, which ${module.api.name} has`);
       const previous = before.find(({ api }) => api.id === module.api.id);
       const keepsParameters = previous !== undefined && significantOf(previous.planned) === significantOf(module.planned);
-      const migration = { fromVersion: previous?.api.version ?? 0, keepsParameters, previous: previous?.access(this.changes()) ?? {} };
+      const from = { fromVersion: previous?.api.version ?? 0, fromApi: previous?.api };
+      const migration = { ...from, keepsParameters, previous: previous?.access(this.changes()) ?? {} };
       if (previous !== module) previous?.releaseReplacedBy(module);
       const isActive = previous === module || this.#hook(module, "activate", () => module.handlers.activate?.(migration));
       return isActive && this.#hook(module, "rebuild", () => module.handlers.rebuild?.());

@@ -4,6 +4,7 @@ import { ByteListType, ContainerType, UintNumberType } from "@chainsafe/ssz";
 import { sha256 } from "../../crypto/hashes.ts";
 import type { VerifyEd25519 } from "../../types/backends.ts";
 import { asciiBytes, concatBytes, fromHex } from "../../types/bytes.ts";
+import { LEGACY_ID_MAX } from "../../types/modules/limits.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import { type PlannedModule, signedPlanCodec, type UpgradePlan, upgradePlanCodec } from "../../types/modules/upgrade_plan.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
@@ -25,6 +26,8 @@ export interface PlanContext {
   /** Of the block's epoch. */
   readonly validators: readonly Validator[];
   readonly verify: VerifyEd25519;
+  /** UP19: whether a module without parameters may skip versions. */
+  readonly maySkip: boolean;
 }
 
 const TAG = concatBytes([asciiBytes("sls/upgrade/1"), new Uint8Array(3)]);
@@ -43,7 +46,7 @@ export function acceptPlan(payload: Uint8Array, context: PlanContext): UpgradePl
     planNotAlone: !context.isAlone,
     planSequence: plan.sequence !== context.sequence + 1,
     planTooLate: plan.height <= context.height,
-    planVersion: plan.modules.some((next) => context.active.some((now) => now.id === next.id && !mayFollow(now, next))),
+    planVersion: plan.modules.some((next) => context.active.some((now) => now.id === next.id && !mayFollow(now, next, context))),
     planQuorum: 3 * weightOf(signers) <= 2 * weightOf(validators),
     planSignature: counted.some(({ publicKey, signature }) => !context.verify(fromHex(publicKey), message, signature)),
   };
@@ -51,8 +54,10 @@ export function acceptPlan(payload: Uint8Array, context: PlanContext): UpgradePl
   return failing.length === 0 ? plan : Math.min(...failing);
 }
 
-const mayFollow = (now: PlannedModule, next: PlannedModule): boolean =>
-  next.version === now.version + 1 || (next.version === now.version && next.declaration === now.declaration);
+const mayFollow = (now: PlannedModule, next: PlannedModule, { maySkip }: PlanContext): boolean =>
+  next.version === now.version + 1 ||
+  (maySkip && next.id > LEGACY_ID_MAX && next.version > now.version && next.parameters.length === 0) ||
+  (next.version === now.version && next.declaration === now.declaration);
 
 const planBytes = new ByteListType(2 ** 16);
 const recordType = new ContainerType({

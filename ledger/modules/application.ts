@@ -104,6 +104,8 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   readonly maturity?: Maturity;
   /** The version that this one replaces on a running chain. Nodes need it to execute the blocks before the upgrade. */
   readonly previous?: P;
+  /** The version before this one, if a chain has dropped its plan. Nodes need it unchanged, to drop that plan again when they replay. */
+  readonly dropped?: DefinedApplication;
   /** Each table of `previous` that this version changes or lacks: "migrated" if `activate` copies its rows, "discarded" if they are to
    *  be deleted. An upgrade that leaves one out is refused. It is no part of the hash. */
   readonly replaces?: Named<TableFate>;
@@ -126,6 +128,7 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
 export type DefinedApplication<A extends ModuleApi = ModuleApi> = A & {
   readonly handlers: ApplicationHandlers;
   readonly previous: DefinedApplication | undefined;
+  readonly dropped?: DefinedApplication | undefined;
 };
 
 /** GW9: how far a hook may go beyond `hookWork`, to finish what it has begun. */
@@ -138,6 +141,7 @@ const KEYS = [
   "version",
   "maturity",
   "previous",
+  "dropped",
   "replaces",
   ...SECTIONS,
   "gas",
@@ -164,7 +168,7 @@ export function defineApplication<
 ): DefinedApplication<ApiOf<{ id: number; name: Name; version: number; tables: T; operations: O; events: E; errors: Errors; queries: Q }>> {
   if (!isRecord(definition as unknown)) throw new DeclarationError(definition, findMistakes(definition));
   const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...rest } = definition;
-  const { invariants = {}, liabilities, ...sections } = rest;
+  const { invariants = {}, liabilities, dropped, ...sections } = rest;
   const declaration = { ...sections, id, version };
   const mistakes = [
     ...findMistakes(declaration, KEYS, FIRST_TABLES_MAX),
@@ -172,7 +176,7 @@ export function defineApplication<
     ...findHandlerMistakes({ declared: sections.queries, section: "queries", handlers: respond, place: "respond" }),
     ...HOOKS.flatMap((hook) => (definition[hook] === undefined ? [] : findFunctionMistakes(definition[hook], hook))),
     ...findInvariantMistakes(invariants),
-    ...findPreviousMistakes(previous, declaration),
+    ...findPreviousMistakes({ previous, dropped }, declaration),
   ];
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const handlers = { execute, respond, activate, beginBlock, endBlock, invariants, liabilities };
@@ -181,7 +185,7 @@ export function defineApplication<
   // UP18: a table that is left out is no mistake here, since a chain may have taken this version already.
   const untrue = findReplacesMistakes({ ...(previous && { previous }), next }, { hasActivate: activate !== undefined });
   if (untrue.length > 0) throw new DeclarationError(declaration, untrue);
-  return { ...next, handlers, previous } as never;
+  return { ...next, handlers, previous, ...(dropped && { dropped, follows: previous?.version ?? 0 }) } as never;
 }
 
 /** Recognises an application by its shape, since it may come from another copy of this package. */
@@ -191,7 +195,8 @@ export function isApplication(value: unknown): value is DefinedApplication {
 
 /** The application and the versions before it, oldest first. */
 export function versionsOf(application: DefinedApplication): DefinedApplication[] {
-  return application.previous === undefined ? [application] : [...versionsOf(application.previous), application];
+  const before = application.dropped ?? application.previous;
+  return before === undefined ? [application] : [...versionsOf(before), application];
 }
 
 /** The module that runs these handlers in the ledger. */
@@ -201,7 +206,7 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
     const context = (): HookContext => ({ height: module.block.height, timeMs: module.block.timeMs, tables, bank, emit, work });
     const { execute, respond = {}, activate, beginBlock, endBlock, invariants = {}, liabilities } = handlers;
     const hasHookWork = module.changes.pricedWork && costsIn(api).hookWork !== undefined;
-    const start = (migration: Migration): void => activate?.({ ...context(), ...migration });
+    const start = ({ fromApi: _, ...migration }: Migration): void => activate?.({ ...context(), ...migration });
     const migrate = (migration: Migration): void =>
       module.changes.namedReplacements ? migrateAll(api, migration, start) : start(migration);
     return {
@@ -267,10 +272,19 @@ function findInvariantMistakes(invariants: unknown): string[] {
   return Object.entries(invariants).flatMap(([name, holds]) => findFunctionMistakes(holds, `invariants.${name}`));
 }
 
-function findPreviousMistakes(previous: unknown, { id, name, version }: Pick<ModuleApi, "id" | "name" | "version">): string[] {
-  if (previous === undefined) return [];
-  if (!isApplication(previous)) return ["previous: expected what defineApplication returned for the earlier version"];
-  if (previous.id !== id || previous.name !== name)
-    return [`previous: is "${previous.name}" with id ${previous.id}; keep that name and id`];
-  return version === previous.version + 1 ? [] : [`version: must be ${previous.version + 1}, one more than that of previous`];
+function findPreviousMistakes(
+  given: Readonly<Record<"previous" | "dropped", DefinedApplication | undefined>>,
+  { id, name, version }: Pick<ModuleApi, "id" | "name" | "version">,
+): string[] {
+  for (const [key, earlier] of Object.entries(given)) {
+    if (earlier === undefined) continue;
+    if (!isApplication(earlier)) return [`${key}: expected what defineApplication returned for the earlier version`];
+    if (earlier.id !== id || earlier.name !== name) return [`${key}: is "${earlier.name}" with id ${earlier.id}; keep that name and id`];
+  }
+  const { previous, dropped } = given;
+  if (dropped !== undefined && dropped.previous?.version !== previous?.version)
+    return ["previous: must be the same as that of dropped, since the chain still runs that version"];
+  const before = dropped ?? previous;
+  if (before === undefined || version === before.version + 1) return [];
+  return [`version: must be ${before.version + 1}, one more than that of ${dropped === undefined ? "previous" : "dropped"}`];
 }

@@ -56,6 +56,8 @@ export type WorkBounds = Readonly<
 export interface Migration {
   /** 0: the module was not active. Equal to the own version: the plan changes only the parameters. */
   readonly fromVersion: number;
+  /** The declaration of that version. */
+  readonly fromApi?: ModuleApi | undefined;
   /** The plan repeats the parameters of that version, and leaves those that were appended at zero. */
   readonly keepsParameters?: boolean;
   /** The tables of that version. A table with the same name and declaration in both versions is kept, and all others start empty. */

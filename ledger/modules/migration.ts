@@ -1,6 +1,8 @@
 /** UP18: checks that an application's `replaces` is true, in its declaration and when `activate` runs. */
 
-import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { toHex } from "../../types/bytes.ts";
+import type { ModuleApi, TableApi, Values } from "../../types/modules/declaration.ts";
+import { encodedKeyOf } from "../../types/modules/key_prefix.ts";
 import { type Replacement, replacedTablesOf } from "../../types/modules/replacement.ts";
 import { meantHint } from "../../types/near.ts";
 import type { TableReader } from "./context.ts";
@@ -19,10 +21,12 @@ export function findReplacesMistakes(
   });
 }
 
-/** Runs `activate`. Throws a TypeError if it has read fewer rows of a migrated table than that has, as after a forgotten cursor. */
-export function migrateAll({ replaces = {} }: ModuleApi, migration: Migration, activate: (migration: Migration) => void): void {
-  const counted = Object.entries(migration.previous).flatMap(([name, table]) =>
-    replaces[name] === "migrated" && table !== undefined ? [[name, countingReads(table)] as const] : [],
+/** Runs `activate`, unless the plan repeats the active version. Throws a TypeError if it has left a row of a migrated table
+ *  unread, as after a forgotten cursor. */
+export function migrateAll({ version, replaces = {} }: ModuleApi, migration: Migration, activate: (migration: Migration) => void): void {
+  if (migration.fromVersion === version) return;
+  const counted = Object.values(migration.fromApi?.tables ?? {}).flatMap((api) =>
+    replaces[api.name] === "migrated" ? [[api.name, countingReads(migration.previous[api.name] as TableReader, api)] as const] : [],
   );
   activate({
     ...migration,
@@ -36,17 +40,27 @@ export function migrateAll({ replaces = {} }: ModuleApi, migration: Migration, a
   }
 }
 
-function countingReads(table: TableReader): { readonly reader: TableReader; readonly rowsRead: () => number } {
-  let rows = 0;
-  function counted<T>(result: T, rowsOf: (result: T) => number): T {
-    rows += rowsOf(result);
-    return result;
-  }
+/** Counts distinct keys by their bytes, since an object with further fields is a key too. */
+function countingReads(table: TableReader, api: TableApi): { readonly reader: TableReader; readonly rowsRead: () => number } {
+  const keys = new Set<string>();
+  const note = (key: Values): unknown => keys.add(toHex(encodedKeyOf(api, key)));
   const reader: TableReader = {
     count: table.count,
-    get: (key) => counted(table.get(key), (value) => Number(value !== undefined)),
-    has: (key) => counted(table.has(key), Number),
-    list: (request) => counted(table.list(request), ({ entries }) => entries.length),
+    get(key) {
+      const value = table.get(key);
+      if (value !== undefined) note(key);
+      return value;
+    },
+    has(key) {
+      const isPresent = table.has(key);
+      if (isPresent) note(key);
+      return isPresent;
+    },
+    list(request) {
+      const page = table.list(request);
+      for (const { key } of page.entries) note(key);
+      return page;
+    },
   };
-  return { reader, rowsRead: () => rows };
+  return { reader, rowsRead: () => keys.size };
 }

@@ -16,6 +16,7 @@ import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { createLayout, encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
+import { droppedVersionText } from "../../types/modules/replacement.ts";
 import { localErrorsOf } from "../../types/modules/result_codes.ts";
 import { revisionModuleOf } from "../../types/modules/revision.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
@@ -239,6 +240,8 @@ class Run {
     if (!isApplication(next) || next.previous === undefined || !bytesEqual(next.previous.bytes, api.bytes)) {
       throw new TypeError(`upgrade takes an application whose previous is version ${api.version} of "${api.name}"`);
     }
+    if (this.ledger.modules.known.some(({ id, version }) => id === next.id && version === next.version))
+      throw new TypeError(droppedVersionText(next));
     this.ledger = this.#open([...revisionBeside([next]), ...statesOf(next)]);
     for (const block of this.#blocks) this.ledger.execute(block);
     this.#activate(next);

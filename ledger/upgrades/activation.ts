@@ -126,7 +126,9 @@ export function findPlacementError(planned: PlannedModule, height: number, state
   const { genesis: first, modules } = state.options;
   const active = state.tree.moduleOf(api.id)?.planned;
   if (legacy === undefined)
-    return canFollow(active, planned) ? undefined : `${api.name} cannot go from its active version to version ${api.version}`;
+    return canFollow(active, planned, state.tree.changes)
+      ? undefined
+      : `${api.name} cannot go from its active version to version ${api.version}`;
   const store = state.modules.find((open) => open.api.id === api.id)?.store;
   const isUpgrade = store !== undefined && api.version === (active?.version ?? 1) + 1;
   const isRepeated = active !== undefined || (store !== undefined && store.findPlanError === undefined);
@@ -196,5 +198,5 @@ const remoteOf = ({ api, actsForPeers }: ModuleState, { state, runtime, dispatch
 function migrationFrom(previous: StoredModule | undefined, { parameters }: PlannedModule, { state, runtime }: ActivationParts): Migration {
   const tables = previous?.stores.map((store) => [store.api.name, tableReaderOf(store, runtime.frame, state.tree.changes)] as const) ?? [];
   const keepsParameters = previous !== undefined && parameters.every((byte, at) => byte === (previous.planned.parameters[at] ?? 0));
-  return { fromVersion: previous?.api.version ?? 0, keepsParameters, previous: Object.fromEntries(tables) };
+  return { fromVersion: previous?.api.version ?? 0, fromApi: previous?.api, keepsParameters, previous: Object.fromEntries(tables) };
 }

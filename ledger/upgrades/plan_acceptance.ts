@@ -14,7 +14,7 @@ export interface PlanTerms {
   /** Of the block that would accept the plan. */
   readonly height: number;
   readonly validators: readonly Pick<Validator, "ed25519PublicKey" | "weight">[];
-  readonly tree: Pick<ModuleTree, "record" | "moduleOf">;
+  readonly tree: Pick<ModuleTree, "record" | "moduleOf" | "changes">;
   readonly verifyEd25519: VerifyEd25519;
 }
 
@@ -22,7 +22,7 @@ export function validatePlan({ plan, signatures }: SignedPlan, terms: PlanTerms)
   const { tree, validators } = terms;
   if (plan.sequence !== (tree.record?.sequence ?? 0) + 1) return "planSequence";
   if (plan.height <= terms.height) return "planTooLate";
-  if (!plan.modules.every((planned) => canFollow(tree.moduleOf(planned.id)?.planned, planned))) return "planVersion";
+  if (!plan.modules.every((planned) => canFollow(tree.moduleOf(planned.id)?.planned, planned, tree.changes))) return "planVersion";
   const byKey = new Map(signatures.map(({ publicKey, signature }) => [publicKey, signature]));
   const signers = validators.filter(({ ed25519PublicKey }) => byKey.has(ed25519PublicKey));
   if (!isQuorum(weightOf(signers), weightOf(validators))) return "planQuorum";
@@ -33,10 +33,13 @@ export function validatePlan({ plan, signatures }: SignedPlan, terms: PlanTerms)
 }
 
 /** May `planned` replace the version that is active? */
-export function canFollow(active: PlannedModule | undefined, planned: PlannedModule): boolean {
+export function canFollow(active: PlannedModule | undefined, planned: PlannedModule, changes: ModuleTree["changes"]): boolean {
   if (active === undefined) return true;
   if (planned.version === active.version + 1) return true;
-  return planned.id > LEGACY_ID_MAX && planned.version === active.version && planned.declaration === active.declaration;
+  if (planned.id <= LEGACY_ID_MAX) return false;
+  // UP19: an application has no parameters. Whether it has declared the skipped versions is checked at the plan's height.
+  if (changes.namedReplacements && planned.version > active.version) return planned.parameters.length === 0;
+  return planned.version === active.version && planned.declaration === active.declaration;
 }
 
 const weightOf = (validators: PlanTerms["validators"]): number => validators.reduce((sum, { weight }) => sum + weight, 0);

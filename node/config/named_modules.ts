@@ -23,13 +23,20 @@ interface PlanEncoding {
 
 export interface PlannableEntry<Commands = PlanEncoding> {
   readonly api: ModuleApi;
+  readonly application?: unknown;
   readonly commands?: () => Promise<{ readonly commands: Commands }>;
 }
 
-export type PlannableModule<Commands = PlanEncoding> = Partial<Commands> & { readonly api: ModuleApi };
+export type PlannableModule<Commands = PlanEncoding> = Partial<Commands> & { readonly api: ModuleApi; readonly isApplication?: boolean };
 
 export const plannableOf = <Commands>(entries: readonly PlannableEntry<Commands>[]): Promise<readonly PlannableModule<Commands>[]> =>
-  Promise.all(entries.map(async ({ api, commands }) => ({ ...((await commands?.())?.commands as Partial<Commands>), api })));
+  Promise.all(
+    entries.map(async ({ api, commands, application }) => ({
+      ...((await commands?.())?.commands as Partial<Commands>),
+      api,
+      isApplication: application !== undefined,
+    })),
+  );
 
 /** The `modules` of a plan file. Their symbols stand for what `names` says. */
 export function namedModulesSchemaOf(modules: readonly PlannableModule[], names: PlanNames = NO_NAMES) {

@@ -59,6 +59,7 @@ export async function loadApplication(path: string, { copy, observe = hangExitOb
     return {
       ...rebuilt.api,
       costs,
+      follows: given.follows,
       replaces: given.replaces,
       queries: withOutputs(rebuilt.api, given),
       ...(given.earlier && withEarlier(rebuilt.api, given.earlier.map(rebuild))),

@@ -49,6 +49,8 @@ tap.test("UP18: an upgrade that would lose rows or numbers unnamed is dropped, a
     [{ operations: { grant: {} }, execute: { grant: ok } }, /lacks operations\.revoke/],
     [{ events: { opened: {}, ...FIRST.events } }, /moves events\.granted/],
     [{ errors: { known: "Choose another id.", missing: "Grant it first." } }, /lacks errors\.unknown/],
+    [{ operations: { grant: { id: t.u8 }, revoke: {} } }, /changes the fields of operations\.grant/],
+    [{ events: { granted: {}, revoked: { id: t.u8 } } }, /changes the fields of events\.revoked/],
   ];
   const chain = await createTestChain(previous);
   for (const [change, reason] of cases) {
@@ -71,6 +73,79 @@ tap.test("UP18: a discarded table starts empty, and a migrated one must be read 
   test.equal((await upgraded({ replaces: { roles: "discarded" } })).tables.roles.count, 0);
   test.equal(rowsOf((await upgraded(copying(3))).tables.roles).length, 3);
   await test.rejects(upgraded(copying(2)), /has read 2 of the 3 rows of previous\.roles/);
+});
+
+tap.test("UP18: a row that is read twice counts once", async (test) => {
+  const upgraded = async (activate) =>
+    (await createTestChain(previous)).upgrade(next({ ...LONGER, replaces: { roles: "migrated" }, activate }));
+  const readers = [
+    (roles) => roles.list({ limit: 2 }),
+    (roles) => roles.get({ id: 1, role: "clerk" }),
+    (roles) => [roles.has({ id: 2 }), roles.has({ id: 4 })],
+  ];
+  const afterTwo = (read) => upgraded(({ previous: { roles } }) => void [roles.list({ limit: 2 }), read(roles)]);
+  for (const read of readers) await test.rejects(afterTwo(read), /has read 2 of the 3 rows/);
+  await test.resolves(afterTwo((roles) => roles.get({ id: 3 })));
+});
+
+tap.test("UP18: an operation keeps its fields, and only trailing bytes may grow", async (test) => {
+  const withFields = (grant, more = {}) => defineApplication({ ...FIRST, operations: { grant, revoke: {} }, ...more });
+  const cases = [
+    [{ price: t.u32, size: t.u32 }, { size: t.u32, price: t.u32 }, false],
+    [{ price: t.u32 }, { price: t.u64 }, false],
+    [{ data: t.bytes(8) }, { data: t.bytes(9) }, false],
+    [{ data: t.trailingBytes(9) }, { data: t.trailingBytes(8) }, false],
+    [{ data: t.trailingBytes(8) }, { data: t.trailingBytes(9) }, true],
+  ];
+  for (const [before, after, isKept] of cases)
+    test.equal(findReplacementError({ previous: withFields(before), next: withFields(after, { version: 2 }) }) === undefined, isKept);
+});
+
+tap.test("UP19: a plan that repeats the active version does not run activate again", async (test) => {
+  const once = defineApplication({
+    ...FIRST,
+    activate: ({ tables: { roles } }) => roles.put({ id: roles.count }, { role: "admin", note: "" }),
+  });
+  for (const revision of REVISIONS) {
+    const fixture = openAt(revision, once);
+    const outcome = [fixture.upgrade(plannedModuleOf(once)), activeOf(fixture).tables.roles.count];
+    test.strictSame(outcome, [true, revision < 5 ? 2 : 1], `revision ${revision}`);
+  }
+});
+
+const MIGRATED = { ...LONGER, replaces: { roles: "migrated" } };
+const copyAll = ({ tables, previous }) => {
+  for (const { id, ...value } of rowsOf(previous.roles)) tables.roles.put({ id }, value);
+};
+
+tap.test("UP19: a dropped version stays, and the chain replays after the correction", async (test) => {
+  const forgetful = next({ ...MIGRATED, activate: ({ previous }) => void previous.roles.list({ limit: 1 }) });
+  const corrected = { ...MIGRATED, activate: copyAll };
+  for (const dropped of [forgetful, next(LONGER), next({ operations: { revoke: {}, grant: {} } })]) {
+    const chain = await createTestChain(previous);
+    test.throws(() => chain.upgrade(dropped));
+    test.throws(() => chain.upgrade(next(corrected)), /has dropped version 2 of permits/);
+    const third = next({ ...corrected, version: 3, dropped });
+    test.equal(chain.upgrade(third).tables.roles.count, 3);
+
+    const [live, replaying] = [openAt(5, third), openAt(5, third)];
+    const early = openAt(5, dropped);
+    test.strictSame([early.upgrade(plannedModuleOf(dropped)), replaying.upgrade(plannedModuleOf(dropped))], [false, false]);
+    test.equal(replaying.execute().stateRoot, early.execute().stateRoot, "the corrected file drops the plan too");
+    test.strictSame([live.upgrade(plannedModuleOf(third)), activeOf(live).api.version], [true, 3]);
+  }
+});
+
+tap.test("UP19: a version replaces only its previous", async (test) => {
+  const second = next({});
+  const [skipping, following] = [next({ version: 3, dropped: second }), next({ version: 3, previous: second })];
+  test.equal(openAt(5, following).upgrade(plannedModuleOf(following)), false);
+  const fixture = openAt(5, skipping);
+  test.strictSame([fixture.upgrade(plannedModuleOf(second)), fixture.upgrade(plannedModuleOf(skipping))], [true, false]);
+  const earlier = openAt(4, skipping);
+  test.equal(earlier.ledger.modules.checkPlan(earlier.sign(earlier.plan([plannedModuleOf(skipping)]))), "planVersion");
+  test.throws(() => next({ dropped: second }), /version: must be 3, one more than that of dropped/);
+  test.throws(() => next({ version: 3, previous: second, dropped: second }), /previous: must be the same as that of dropped/);
 });
 
 tap.test("UP18: a replaces that is untrue is a mistake of the declaration, and a true one keeps the hash", async (test) => {

@@ -5,10 +5,14 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import t from "tap";
 import { maturityOf } from "../../cli/maturity.ts";
+import { draftPlan } from "../../cli/upgrade_draft.ts";
+import { raisesOf } from "../../cli/upgrade_raises.ts";
+import { requireSafeReplacements } from "../../cli/upgrade_replacements.ts";
 import { createTrader, openAccount, prepareBundle, signOpen, transfer } from "../../client/index.ts";
-import { declarationHashOf } from "../../crypto/table_proof.ts";
+import { declarationHashOf, plannedModuleOf } from "../../crypto/table_proof.ts";
 import { runRegistration } from "../../modules/builders/commands/registration.ts";
 import { markets } from "../../modules/markets/api.ts";
+import { plannableOf } from "../../node/config/named_modules.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -236,4 +240,38 @@ t.test("UP9: a plan activates builders; a new builder registers and builds a blo
     ["included", "notIncluded"].includes((await jsonOf(builder, `bundles/${bundle.id}`)).status),
   );
   t.hasStrict(await jsonOf(builder, `bundles/${bundle.id}`), { status: "included" });
+});
+
+t.test("UP19: no command takes an application's active or dropped version, and the correction skips it", async (t) => {
+  const fileOf = (name: string, imports: string, more: string): string => {
+    const source = `import { defineApplication } from "${new URL("../../scripts/entries/engine.ts", import.meta.url)}";
+      ${imports}
+      export const application = defineApplication({ name: "tally", operations: { add: {} }, execute: { add: () => "ok" }, ${more} });`;
+    writeFileSync(at(name), source);
+    return at(name);
+  };
+  const imports = 'import { application as previous } from "./tally1.mjs";';
+  fileOf("tally1.mjs", "", "");
+  const second = fileOf("tally2.mjs", imports, "version: 2, previous");
+  const third = fileOf("tally3.mjs", `${imports} import { application as dropped } from "./tally2.mjs";`, "version: 3, previous, dropped");
+  const [two, three] = await Promise.all([second, third].map(async (file) => plannableOf(await withApplication([], file))));
+  const [active, failed] = two.map(({ api }) => ({ ...plannedModuleOf(api), name: api.name }));
+  const modules = [{ ...active, declarationHash: active.declaration }];
+  const list = { modules, configured: [], plan: null, lastPlan: { isApplied: false, modules: [failed] } };
+  for (const known of [two, []]) t.throws(() => requireSafeReplacements([failed], known, list), /has dropped version 2 of tally/);
+  const draft = await draftPlan({ names: ["tally"], height: 9, modules: three, list });
+  t.match(draft.modules, [{ name: "tally", version: 3 }]);
+  t.doesNotThrow(() => requireSafeReplacements(draft.modules, three, list));
+  t.strictSame(raisesOf(list, three), [{ name: "tally", from: 1, to: 3, latest: 3, changes: [] }]);
+
+  const refusal = { code: 1, stderr: /runs version 2 of shop already/ };
+  t.match(await online("upgrade", "plan", "shop", "--height", "+9000", "--out", at("again.json"), "--application", SHOP_FILE), refusal);
+  const { chainId, nextSequence: sequence } = (await online("upgrade", "show")).json;
+  writeFileSync(
+    at("again.json"),
+    JSON.stringify({ chainId, name: "again", sequence, height: 900_000, modules: [{ name: "shop", version: 2 }] }),
+  );
+  const sign = ["upgrade", "sign", at("again.json"), "--config", configFile, "--out", at("again"), "--application", SHOP_FILE];
+  t.match(await online(...sign, "--force"), refusal);
+  t.match(await online("upgrade", "submit", at("again.json"), ...PAYER, "--force", "--application", SHOP_FILE), refusal);
 });

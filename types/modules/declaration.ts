@@ -102,6 +102,8 @@ export interface ModuleApi {
   readonly id: number;
   readonly name: string;
   readonly version: number;
+  /** UP19: the version that this one replaces, if the versions between the two were dropped. 0 for none. */
+  readonly follows?: number | undefined;
   readonly replaces?: Named<TableFate> | undefined;
   readonly maturity?: Maturity | undefined;
   readonly needs: readonly ModuleApi[];

@@ -1,6 +1,7 @@
 /** UP18: what the next version of a module must say about the version that it replaces. It compares declarations, and reads no state. */
 
-import type { ModuleApi, TableApi } from "./declaration.ts";
+import { isTrailing } from "../schema/fields.ts";
+import type { Layout, ModuleApi, TableApi } from "./declaration.ts";
 
 export interface Replacement {
   readonly previous: ModuleApi;
@@ -9,6 +10,18 @@ export interface Replacement {
 
 /** Clients and stored receipts know the entries of these sections by their positions. */
 const NUMBERED_SECTIONS = ["operations", "events", "errors"] as const;
+
+/** UP19: the version that must be active for this one to replace it. */
+export const followedVersionOf = ({ version, follows }: ModuleApi): number => follows ?? version - 1;
+
+/** UP19: the declaration that replaces this version, among those of one module in ascending order. */
+export const successorOf = (active: number, versions: readonly ModuleApi[]): ModuleApi | undefined =>
+  versions.findLast((api) => followedVersionOf(api) === active);
+
+/** UP19: why a version of an application gets no second plan. */
+export const droppedVersionText = ({ name, version }: Pick<ModuleApi, "name" | "version">): string =>
+  `the chain has dropped version ${version} of ${name}, and nodes need its file unchanged to replay that block: ` +
+  `put the correction into version ${version + 1}, which names that file's application as dropped`;
 
 /** UP6: whether an upgrade keeps the rows of one table for the other. */
 export const isSameTable = (left: TableApi, right: TableApi): boolean => shapeOf(left) === shapeOf(right);
@@ -21,6 +34,8 @@ export function replacedTablesOf({ previous, next }: Replacement): readonly Tabl
 /** Why `next` may not replace `previous`, in one line that says what to change. Undefined if it may. */
 export function findReplacementError(replacement: Replacement): string | undefined {
   const { previous, next } = replacement;
+  if (previous.version !== next.version && previous.version !== followedVersionOf(next))
+    return `${next.name} cannot go from version ${previous.version} to version ${next.version}, which does not name it as previous`;
   const unnamed = replacedTablesOf(replacement).filter(({ name }) => next.replaces?.[name] === undefined);
   const mistakes = [
     ...unnamed.map(
@@ -35,8 +50,27 @@ export function findReplacementError(replacement: Replacement): string | undefin
       const change = names.includes(moved) ? "moves" : "lacks";
       return `it ${change} ${section}.${moved}, whose position is its number: keep the earlier ${section} in their order, and add new ones at the end`;
     }),
+    ...(["operations", "events"] as const).flatMap((section) =>
+      Object.values(previous[section])
+        .filter((layout) => !keepsFields(layout, next[section][layout.name] ?? layout))
+        .map(
+          ({ name }) =>
+            `it changes the fields of ${section}.${name}, by which earlier bytes are read: keep them, and add the new form at the end of ${section}`,
+        ),
+    ),
   ];
   return mistakes.length === 0 ? undefined : `${next.name} cannot go to version ${next.version}, since ${mistakes.join("; and ")}`;
+}
+
+/** Trailing bytes have no padding, so their limit may grow. */
+function keepsFields(earlier: Layout, later: Layout): boolean {
+  const formOf = ({ fields }: Layout): string =>
+    JSON.stringify(
+      Object.entries(fields).map(([name, { kind, bytes }]) =>
+        isTrailing({ kind }) && "bytesMax" in kind ? [name, bytes - kind.bytesMax] : [name, kind],
+      ),
+    );
+  return formOf(earlier) === formOf(later) && later.bytes >= earlier.bytes;
 }
 
 function shapeOf({ name, key, value, depth, ordered }: TableApi): string {

@@ -2,6 +2,7 @@
  *  it is on a chain already, and its mistakes may be the reason for the upgrade. */
 
 import { applicationState } from "../../../ledger/modules/application.ts";
+import { followedVersionOf } from "../../../types/modules/replacement.ts";
 import type { ModuleChoice, ModulesPlan, Scenario } from "../../scenario/manifest.ts";
 import { type DeclaredHooks, type DeclaredModule, declaredOf, findChosen } from "../declared.ts";
 
@@ -9,11 +10,11 @@ import { type DeclaredHooks, type DeclaredModule, declaredOf, findChosen } from 
 const PREVIOUS_SHARE = 0.25;
 const HEIGHTS_AHEAD = 6;
 
-/** The last two versions of the application with this name. Undefined unless it has `previous`. */
+/** The last version of the application with this name, and its `previous`. Undefined unless it has `previous`. */
 export function lastVersionsOf(modules: readonly DeclaredHooks[], name: string) {
-  const [previous, next] = declaredOf(modules)
-    .filter(({ state, handlers }) => handlers !== undefined && state.api.name === name)
-    .slice(-2);
+  const versions = declaredOf(modules).filter(({ state, handlers }) => handlers !== undefined && state.api.name === name);
+  const next = versions.at(-1);
+  const previous = next && versions.find(({ state }) => state.api.version === followedVersionOf(next.state.api));
   return previous && next && { previous, next };
 }
 
@@ -33,7 +34,10 @@ export function withUpgrades(
   return {
     ...plan,
     genesis: plan.genesis.map((choice) => (choice.name === name ? { name, version } : choice)),
-    upgrades: [...plan.upgrades, { atMs, heightsAhead: HEIGHTS_AHEAD, modules: [{ name, version: version + 1 }], isAwaited: true }],
+    upgrades: [
+      ...plan.upgrades,
+      { atMs, heightsAhead: HEIGHTS_AHEAD, modules: [{ name, version: upgraded.next.state.api.version }], isAwaited: true },
+    ],
   };
 }
 
