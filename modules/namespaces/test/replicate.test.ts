@@ -121,11 +121,17 @@ t.test("a validator with replicas", async (t) => {
     t.equal(await open(t, { name: "taken", account: 1, writers: [ids[1]] }).submit("a"), "0:a");
   });
 
-  await t.test("SM8: a digest and a list of writers switch the comparison on", async (t) => {
-    const options = { name: "default", writers: ids.slice(0, 2), digests: undefined };
-    const start = (account) => open(t, { ...options, account, machine: listMachine(undefined, { digest: () => `${account}` }) });
-    await start(0).submit("a");
-    t.match(await start(1).end, { reason: "diverged" });
+  await t.test("SM8: a digest and three writers switch the comparison on, and one of two stops nobody", async (t) => {
+    function start(account, count) {
+      const machine = listMachine(undefined, { digest: () => `${account}` });
+      return open(t, { name: `default${count}`, writers: ids.slice(0, count), digests: undefined, account, machine });
+    }
+    const pair = [start(0, 2), start(1, 2)];
+    for (const replica of pair) await replica.submit("a");
+    await start(0, 3).submit("a");
+    start(1, 3);
+    t.match(await start(2, 3).end, { reason: "diverged" });
+    t.same([await pair[0].submit("b"), await pair[1].submit("c")], ["2:b", "3:c"]);
   });
 
   await t.test("SM1: entries of strangers and bytes that are no frame are skipped", async (t) => {

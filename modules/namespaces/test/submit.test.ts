@@ -14,17 +14,31 @@ const REFUSAL = { status: 422, code: "nonceConflict", message: "refused", canRet
 
 t.test("SM7: the pace follows the machine's recent time for each own entry", async (t) => {
   const pace = createPace(3_000);
-  t.match(pace, { isMeasured: false, entriesMax: 128 });
+  t.equal(pace.backlogMax, Number.POSITIVE_INFINITY);
   pace.begin(9_000);
   pace.noteApplied({ entries: 10, machineMs: 9_100, nowMs: 0 });
-  t.match(pace, { isMeasured: true, entriesMax: 101 }, "a replay before the frame does not count");
+  t.equal(pace.backlogMax, 101, "a replay before the frame does not count");
   t.same(
     [1_300, 1_500].map((waitedMs) => pace.isTooLate({ waitedMs, entriesAhead: 99 })),
     [false, true],
   );
   pace.noteApplied({ entries: 10, machineMs: 10_100, nowMs: 2_000 });
   pace.noteApplied({ entries: 10, machineMs: 11_100, nowMs: 4_000 });
-  t.equal(pace.entriesMax, 11, "it forgets that the machine was fast");
+  t.same([pace.backlogMax, pace.inFlightMax(4_000)], [11, 11], "it forgets that the machine was fast");
+});
+
+t.test("SM7: slow start: what is under way doubles while entries are cheap, and falls after one costly batch or a pause", async (t) => {
+  const pace = createPace(3_000);
+  const rounds = [1, 2, 3, 4, 5, 6, 7, 8].map((round) => {
+    const entries = pace.inFlightMax(round);
+    pace.noteApplied({ entries, machineMs: round, nowMs: round });
+    return entries;
+  });
+  t.same(rounds, [4, 8, 16, 32, 64, 128, 256, 512]);
+  t.equal(pace.inFlightMax(2_100), 4);
+  for (const entries of [10, 30]) pace.noteApplied({ entries, machineMs: 808, nowMs: 900 });
+  t.equal(pace.inFlightMax(900), 51, "two frames in one batch, at 20 ms for each entry");
+  t.ok(pace.isTooLate({ waitedMs: 1_500, entriesAhead: 50 }));
 });
 
 t.test("a validator behind a faulty node", async (t) => {
@@ -138,6 +152,8 @@ t.test("a validator behind a faulty node", async (t) => {
   await t.test("SM5: the tickets of one frame share one search, at once and in turn", async (t) => {
     const tickets = [];
     const first = open(t, { name: "many" });
+    // After these, slow start lets twenty entries share a frame.
+    await Promise.all(Array.from({ length: 20 }, () => first.submit("earlier")));
     await Promise.all(Array.from({ length: 20 }, () => first.submit("x", { onTicket: (ticket) => tickets.push(ticket) })));
     await first.stop();
     let scans = 0;
@@ -210,6 +226,15 @@ t.test("a validator behind a faulty node", async (t) => {
       const calls = Array.from({ length: 10 }, () => replica.submit("more").catch(({ reason }) => reason));
       return seen.add(await Promise.race([calls[9], wait(0)])).has("busy");
     });
+  });
+
+  await t.test("SM7: after cheap entries, a burst of costly ones is not appended whole", async (t) => {
+    const machine = listMachine(undefined, { before: (entries) => wait(200 * entries.filter(({ data }) => data.length > 1).length) });
+    const replica = open(t, { name: "costly", machine, deadlineMs: 3_000 });
+    await until("an entry is applied", async () => (await replica.submit("x").catch(() => undefined)) !== undefined);
+    await Promise.allSettled(Array.from({ length: 100 }, () => replica.submit("costly")));
+    const { length } = (await framesOf("costly")).flat().filter((text) => text === "costly");
+    t.ok(length <= 20, `the machine applies 15 in a deadline, and ${length} were appended`);
   });
 
   await t.test("SM5: an entry whose ticket could not be stored, or whose caller left before signing, is never appended", async (t) => {

@@ -24,6 +24,8 @@ export interface Context {
 
 const KEYS = ["client", "name", "machine", "writers", "create", "digests", "deadlineMs"] satisfies (keyof ReplicateOptions)[];
 const DIGEST_EVERY_MS = 60_000;
+/** Half of the named replicas stop the others, so among fewer a single false digest would. */
+const DIGEST_WRITERS_MIN = 3;
 /** Timers fire at once above this. */
 const MS_MAX = 2 ** 31 - 1;
 
@@ -55,7 +57,7 @@ function digestsOf({ digests: given, machine }: ReplicateOptions, writers: Conte
   const hasDigest = typeof machine.digest === "function";
   if (given === false) return undefined;
   if (given === undefined) {
-    if (!hasDigest || writers === undefined) return undefined;
+    if (!hasDigest || writers === undefined || writers.size < DIGEST_WRITERS_MIN) return undefined;
     return { replicas: new Set([...writers].sort().slice(0, NAMED_REPLICAS_MAX)), everyMs: DIGEST_EVERY_MS };
   }
   if (!hasDigest) throw inputError("`digests` needs the machine's `digest()`.");

@@ -47,7 +47,7 @@ export interface ReplicateOptions<Result = unknown> {
   /** Opens the namespace if the chain lacks it, for the chain's deposit. Without that the replica ends as unreadable, as it does if
    *  somebody has opened the namespace for a single account and so locks other writers out. Default: false. */
   readonly create?: boolean | undefined;
-  /** False compares no digests. Default: the `writers` are the replicas, if they are a list and the machine has `digest()`. */
+  /** False compares no digests. Default: the `writers` are the replicas, if they are at least three and the machine has `digest()`. */
   readonly digests?: DigestOptions | false | undefined;
   /** How long a call may wait. Default: 30,000. */
   readonly deadlineMs?: number | undefined;

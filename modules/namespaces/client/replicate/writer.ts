@@ -134,7 +134,7 @@ export class Writer {
   /** A burst is let in whole, since the measured rate may be that of small batches, which cost more for each entry. */
   #isOverloaded(nowMs: number): boolean {
     if (this.#queue.size >= QUEUED_MAX.calls || this.#queuedBytes >= QUEUED_MAX.bytes) return true;
-    if (!this.#pace.isMeasured || this.#queue.size + this.#sentEntries < this.#pace.entriesMax) return false;
+    if (this.#queue.size + this.#sentEntries < this.#pace.backlogMax) return false;
     const [oldest] = this.#waiting;
     return nowMs - (oldest?.waiter?.sinceMs ?? nowMs) > STANDING_SHARE * this.#context.deadlineMs;
   }
@@ -213,8 +213,8 @@ export class Writer {
   /** Takes the calls of the next frame from the queue. A call whose result would come too late is refused, while that is still safe. */
   #takeCalls(): readonly Call[] {
     const calls: Call[] = [];
-    const { entriesMax } = this.#pace;
     const nowMs = performance.now();
+    const entriesMax = this.#pace.inFlightMax(nowMs);
     let bytes = 0;
     for (const call of this.#queue) {
       const entriesAhead = this.#sentEntries + calls.length;
