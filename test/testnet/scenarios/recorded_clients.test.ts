@@ -236,6 +236,34 @@ t.test("CF20: if blocks became final during a fault, a call must have been ok th
   t.match(await checkOf({ worksInFault: true, heights: [5, 6] }), { outcome: "held" });
 });
 
+t.test("CF20: reads that are ok during a fault do not hide that all writes failed, unless that may be chance", async (t) => {
+  async function checkOf({ winsEvery, writesInFault }) {
+    let isHealed = false;
+    const [ready, begun, done] = [0, 1, 2].map(() => Promise.withResolvers());
+    async function client({ call }) {
+      for (let at = 0; at < 10; at++) await call("put", 1, () => (at % winsEvery === 0 ? 1 : closed()));
+      ready.resolve();
+      await begun.promise;
+      for (let at = 0; at < writesInFault; at++) await call("put", 1, closed);
+      done.resolve(await call("get", 1, () => 1));
+    }
+    async function during(faults) {
+      await ready.promise;
+      await wait(2);
+      begun.resolve(faults.begin());
+      await Promise.all([done.promise, wait(550)]);
+      for (const height of [5, 6]) faults.observe(height);
+      faults.end();
+      isHealed = true;
+    }
+    const { checks } = await run([client], { isHealed: () => isHealed, during });
+    return checks.find(({ name }) => name === "callsDuringFaults");
+  }
+  t.match(await checkOf({ winsEvery: 1, writesInFault: 10 }), { outcome: "unchecked", detail: /no call of "put" was ok then.*closed/ });
+  t.match(await checkOf({ winsEvery: 1, writesInFault: 2 }), { outcome: "held" });
+  t.match(await checkOf({ winsEvery: 5, writesInFault: 10 }), { outcome: "held" });
+});
+
 t.test("CF20: blocks that were under way, or follow the fault, are not final during it", async (t) => {
   let nowMs = 0;
   const faults = createDuringFaults(

@@ -45,6 +45,8 @@ export interface RecordedOptions {
 }
 
 const CALLS_AFTER_HEAL = 4;
+/** Fewer oks may be missing by chance, as those of a rare call, or of a compare-and-swap that seldom wins. */
+const EXPECTED_OKS_MIN = 6;
 const SET_UP_MS_MAX = 300_000;
 /** The time that clients get to clean up once their signal has aborted. */
 const CLEAN_UP_MS = 2_000;
@@ -171,10 +173,24 @@ function checkDuringFaults(calls: History, faults: DuringFaults): readonly Check
   const met = calls.filter(faults.met);
   const count = met.filter(({ outcome }) => outcome === "ok").length;
   if (count === 0 && !faults.hasFinalized) return [];
-  const last = met.at(-1);
-  const why = last === undefined ? "no call was made then" : `no call was ok then; the last error: ${escapeControls(last.error ?? "")}`;
-  const incomplete = count === 0 ? `blocks became final during the faults, but ${why}` : undefined;
+  const failed = count === 0 ? met : findFailedKind(calls, faults);
+  const last = failed?.at(-1);
+  const subject = count === 0 ? "call" : `call of "${last?.name}"`;
+  const why =
+    last === undefined ? "no call was made then" : `no ${subject} was ok then; the last error: ${escapeControls(last.error ?? "")}`;
+  const incomplete = failed !== undefined && faults.hasFinalized ? `blocks became final during the faults, but ${why}` : undefined;
   return [checkOf({ name: "callsDuringFaults", count, unit: "calls that were ok during a fault", incomplete, isRequired: true })];
+}
+
+/** The calls during faults of a kind that was never ok then, although its share of oks at other times promised several. */
+function findFailedKind(calls: History, faults: DuringFaults): History | undefined {
+  const countOk = (some: History): number => some.filter(({ outcome }) => outcome === "ok").length;
+  for (const kind of Map.groupBy(calls, ({ name }) => name).values()) {
+    const met = kind.filter(faults.met);
+    const expected = (met.length * countOk(kind)) / Math.max(1, kind.length - met.length);
+    if (countOk(met) === 0 && expected >= EXPECTED_OKS_MIN) return met;
+  }
+  return undefined;
 }
 
 function failedAssertion(lead: string, assertion: object): Observation["violation"] {
