@@ -36,12 +36,14 @@ export interface NodeStateSync {
 /** The replica counts its requests from 1 in each process. */
 const FIRST_REQUEST_ID = 2 ** 40;
 const TICK_MS = 500;
-/** E25: messages that explain why no snapshot can be trusted. */
+/** E25, E30: messages that explain why no snapshot is loaded. */
 const REFUSALS = {
   checkpointNeeded:
     'no snapshot is loaded: validators changed more than ten days ago, and their old keys may be in other hands; put what `sealstone checkpoint` prints for a node that you trust into the configuration as "checkpoint"',
   otherChain:
     'no snapshot is loaded: what peers have shown so far is not on the chain of the "checkpoint" in the configuration; compare it with what `sealstone checkpoint` prints for a node that you trust, and connect this node with peers of that chain',
+  archive:
+    'no snapshot is loaded: peers have pruned the next block, and a snapshot would delete the blocks of this archive, which may be their last copy; connect it with another archive, or save them with `sealstone store backup`, set "history" to a number of GB in the configuration, and start again',
   twoEnds:
     "no snapshot is loaded: a third of an epoch's validators or more have signed two different ends of it; put what `sealstone checkpoint` prints now for a node that you trust into the configuration, and start again",
 } as const;

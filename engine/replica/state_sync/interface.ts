@@ -93,8 +93,9 @@ export interface TwoEnds {
 }
 
 /** Why nothing is loaded until the operator acts (E25). `checkpointNeeded`: the validator set changed too long ago to be trusted without
- *  a checkpoint. `otherChain`: what peers have sent is certified, but is not on the checkpoint's chain. */
-export type Obstacle = "checkpointNeeded" | "otherChain" | TwoEnds;
+ *  a checkpoint. `otherChain`: what peers have sent is certified, but is not on the checkpoint's chain. `archive`: a snapshot would
+ *  delete this archive's blocks (E30). */
+export type Obstacle = "checkpointNeeded" | "otherChain" | "archive" | TwoEnds;
 
 /** Progress for status output. `parts` counts state parts and blocks. */
 export type StateSyncProgress =

@@ -1,15 +1,17 @@
 /** Decides when to use state sync instead of block sync (E30). Peers' claims only make us ask for a snapshot. Adopting one drops our own
  *  history, so it is loaded only if its certificate proves that we are far behind, enough validators say that they pruned our next block,
- *  or that block has not arrived for a long time. */
+ *  or that block has not arrived for a long time. An archive that has blocks never loads one, since it may have their last copy. */
 
 import type { Height } from "../../../types/ids.ts";
 import type { PeerStatus } from "../../../types/sync/sync.ts";
 import type { OwnChain } from "./interface.ts";
 
 export interface NeedOptions {
-  /** State sync is preferred when the chain is this many heights ahead. Undefined for an archive node, which uses it only if no peer has
-   *  the blocks any more. */
+  /** State sync is preferred when the chain is this many heights ahead. Undefined for a node that uses it only if no peer has the blocks
+   *  any more. */
   readonly leadMin: number | undefined;
+  /** The node must keep every block that it has. */
+  readonly isArchive?: boolean | undefined;
   readonly commonHeightsApart: number;
   readonly requestDeadlineMs: number;
 }
@@ -25,6 +27,8 @@ export interface Need {
   readonly isSought: boolean;
   /** Peers have pruned our next block, and we wait for it no longer. */
   readonly areBlocksGone: boolean;
+  /** Peers have pruned our next block, but a snapshot would cost this archive its blocks. */
+  readonly isArchiveStranded: boolean;
   /** Is a certified snapshot of this height far ahead of us? */
   isFar(height: Height): boolean;
 }
@@ -32,11 +36,11 @@ export interface Need {
 /** In multiples of the request deadline. The short wait allows peers that have the block to connect. */
 const WAIT_DEADLINES = { short: 1, long: 12 } as const;
 
-export function createNeed({ leadMin, commonHeightsApart, requestDeadlineMs }: NeedOptions): Need {
-  const isArchive = leadMin === undefined;
+export function createNeed({ leadMin, isArchive = false, commonHeightsApart, requestDeadlineMs }: NeedOptions): Need {
+  const prefersBlocks = isArchive || leadMin === undefined;
   let seen: OwnChain | undefined;
   let waitingSinceMs: number | undefined;
-  let [isClaimedFar, areBlocksGone] = [false, false];
+  let [isClaimedFar, areBlocksGone, isArchiveStranded] = [false, false, false];
 
   return {
     update(own, claims, nowMs) {
@@ -46,14 +50,16 @@ export function createNeed({ leadMin, commonHeightsApart, requestDeadlineMs }: N
       const validators = pruned.filter(({ isOfValidator }) => isOfValidator).length;
       const isBelieved = own.finalHeight === 0 || 3 * validators > own.validators.set.validators.length;
       const isUndisputed = isBelieved && pruned.length === ahead.length;
-      // The only peer that has the blocks could send them arbitrarily slowly. Only an archive node accepts any pace.
+      // The only peer that has the blocks could send them arbitrarily slowly. Only a node that prefers blocks accepts any pace.
       const hasProgressed = own.finalHeight !== seen?.finalHeight || own.checkpointPages !== seen.checkpointPages;
-      if (pruned.length === 0 || (hasProgressed && !isUndisputed && (isArchive || !isBelieved))) waitingSinceMs = undefined;
+      if (pruned.length === 0 || (hasProgressed && !isUndisputed && (prefersBlocks || !isBelieved))) waitingSinceMs = undefined;
       if (pruned.length > 0) waitingSinceMs ??= nowMs;
       seen = own;
       const waitMs = requestDeadlineMs * (isUndisputed ? WAIT_DEADLINES.short : WAIT_DEADLINES.long);
-      areBlocksGone = waitingSinceMs !== undefined && nowMs - waitingSinceMs >= waitMs;
-      isClaimedFar = !isArchive && ahead.some(({ status }) => status.finalHeight - own.finalHeight >= leadMin);
+      const hasWaited = waitingSinceMs !== undefined && nowMs - waitingSinceMs >= waitMs;
+      isArchiveStranded = hasWaited && isArchive && own.finalHeight > 0;
+      areBlocksGone = hasWaited && !isArchiveStranded;
+      isClaimedFar = !prefersBlocks && ahead.some(({ status }) => status.finalHeight - own.finalHeight >= leadMin);
     },
     get isSought() {
       return isClaimedFar || areBlocksGone;
@@ -61,7 +67,10 @@ export function createNeed({ leadMin, commonHeightsApart, requestDeadlineMs }: N
     get areBlocksGone() {
       return areBlocksGone;
     },
+    get isArchiveStranded() {
+      return isArchiveStranded;
+    },
     // The newest snapshot lies up to one common height below the end of the chain.
-    isFar: (height) => !isArchive && seen !== undefined && height - seen.finalHeight > Math.max(0, leadMin - commonHeightsApart),
+    isFar: (height) => !prefersBlocks && seen !== undefined && height - seen.finalHeight > Math.max(0, leadMin - commonHeightsApart),
   };
 }

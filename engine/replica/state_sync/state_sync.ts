@@ -304,6 +304,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     },
     get progress(): StateSyncProgress {
       if (chosen !== undefined) return { phase: "loading", height: chosen.offer.snapshot.height, ...chosen.loading.counts };
+      if (need.isArchiveStranded) return { phase: "refusing", obstacle: "archive" };
       if (!need.isSought) return { phase: "following" };
       return obstacle === undefined ? { phase: "seeking" } : { phase: "refusing", obstacle };
     },

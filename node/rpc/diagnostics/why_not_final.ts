@@ -132,7 +132,7 @@ function catchUpMessage({ replica: { executedHeight }, oldestHeightOfPeers = 0 }
   const prefix = `catching up: executed height ${executedHeight}`;
   if (oldestHeightOfPeers <= executedHeight + 1) return `${prefix}, asking peers for final blocks`;
   const pruned = `all peers that are ahead have pruned block ${executedHeight + 1}, and begin with ${oldestHeightOfPeers} or later`;
-  return `${prefix}; ${pruned}. This node loads a snapshot once they offer one; if the height does not grow, connect it with an archive`;
+  return `${prefix}; ${pruned}. This node loads a snapshot once they offer one, unless it is an archive that has blocks; if the height does not grow, see its log, or connect it with an archive`;
 }
 
 /** A node cannot tell a leader that is down from one that it is cut off from, so it says only what it has seen. */

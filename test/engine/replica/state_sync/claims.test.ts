@@ -61,23 +61,29 @@ function stepOfLoading(options, peers: Record<string, "pruned" | "holding">, own
   return undefined;
 }
 
-const [ARCHIVE, PRUNING] = [{ leadMin: undefined }, { leadMin: 1_000 }];
+const [PREFERRING, PRUNING] = [{ leadMin: undefined }, { leadMin: 1_000 }];
 const blocksCome = (step: number) => ({ finalHeight: 1 + step });
 const headersCome = (step: number) => ({ checkpointPages: step });
 
 for (const [what, options, peers, ownAt, expected] of [
-  ["the validators have pruned, and nobody has the block: soon", ARCHIVE, { validator: "pruned" }, headersCome, 1],
-  ["only a full node says so: after the long wait", ARCHIVE, { full: "pruned" }, undefined, 6],
+  ["the validators have pruned, and nobody has the block: soon", PREFERRING, { validator: "pruned" }, headersCome, 1],
+  ["only a full node says so: after the long wait", PREFERRING, { full: "pruned" }, undefined, 6],
   ["only a full node says so, and blocks come: never", PRUNING, { full: "pruned" }, blocksCome, undefined],
   [
     "a peer claims to have the block and never serves it: after the long wait",
-    ARCHIVE,
+    PREFERRING,
     { validator: "pruned", full: "holding" },
     undefined,
     6,
   ],
-  ["an archive gets blocks of that peer: never", ARCHIVE, { validator: "pruned", full: "holding" }, blocksCome, undefined],
-  ["an archive is on its way down from its checkpoint: never", ARCHIVE, { validator: "pruned", full: "holding" }, headersCome, undefined],
+  [
+    "a node that prefers blocks gets those of that peer: never",
+    PREFERRING,
+    { validator: "pruned", full: "holding" },
+    blocksCome,
+    undefined,
+  ],
+  ["it is on its way down from its checkpoint: never", PREFERRING, { validator: "pruned", full: "holding" }, headersCome, undefined],
   [
     "that peer lets blocks trickle to a node that prunes: after the long wait",
     PRUNING,
@@ -91,13 +97,25 @@ for (const [what, options, peers, ownAt, expected] of [
   });
 }
 
-t.test("E30: an archive gives a snapshot up when blocks come after all", async (t) => {
-  const { joiner, observe, pass } = meet({ ...ARCHIVE, own: { ...AT_GENESIS, finalHeight: 1 } }, { a: offering });
+t.test("E30: a node that prefers blocks gives a snapshot up when blocks come after all", async (t) => {
+  const { joiner, observe, pass } = meet({ ...PREFERRING, own: { ...AT_GENESIS, finalHeight: 1 } }, { a: offering });
   observe("a", 2);
   for (let step = 0; step < 6; step++) pass(ENDED_MS);
   t.equal(joiner.progress.phase, "loading");
   pass(ENDED_MS, { finalHeight: 2 });
   t.equal(joiner.progress.phase, "following");
+});
+
+t.test("E30: an archive never gives up its blocks for a snapshot, and loads one only while it is empty", async (t) => {
+  function progressAt(finalHeight: number) {
+    const options = { own: { ...AT_GENESIS, finalHeight }, isArchive: true, validatorOf: () => 0 };
+    const { joiner, observe, pass } = meet(options, { a: offering });
+    observe("a", 2);
+    for (let step = 0; step < 20; step++) pass(ENDED_MS);
+    return joiner.progress;
+  }
+  t.same(progressAt(1), { phase: "refusing", obstacle: "archive" });
+  t.equal(progressAt(0).phase, "loading");
 });
 
 t.test("E30: freeSources: equals take turns, so a peer that answers little does not get every request", async (t) => {
