@@ -35,8 +35,9 @@ export interface NodeConfig {
   readonly listen: readonly string[];
   readonly announce: readonly string[];
   readonly peers: readonly PeerConfig[];
-  /** CN1: admits only validators, registered builders and these nodes. Left out: everybody is admitted. */
+  /** CN1: admits only validators, registered builders and these nodes. `closedOf` gives the default. */
   readonly closed?: { readonly ownNodes: readonly string[] } | undefined;
+  readonly open?: boolean | undefined;
   readonly rpc: {
     readonly host: string;
     readonly port: number;
@@ -201,6 +202,7 @@ export const configSchema = strict({
   })
     .optional()
     .describe("Admits only the present and next validators, registered builders and own nodes, and publishes no address."),
+  open: z.boolean().optional().describe("On a chain of raw bytes, where `closed` is the default, lets anybody connect, read and write."),
   rpc: strict({
     host: z
       .string({ error: "must be an address to listen on" })
@@ -348,6 +350,7 @@ function completeConfig(parsed: z.output<typeof configSchema>, file: string, war
     throw usageFailure(
       `configuration ${file}: "signer" is for a validator; leave it out, or leave out "${parsed.observer ? "observer" : "builder"}"`,
     );
+  if (parsed.open === true && parsed.closed !== undefined) throw usageFailure(`configuration ${file}: leave out "open" or "closed"`);
   const pathOf = (key: string, path: string): string => resolveConfigPath(path, { file, key, warn });
   // This is only a warning: the node can run without that peer, and a configuration that worked must keep working.
   for (const [peer, { addresses }] of parsed.peers.entries()) {

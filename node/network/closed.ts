@@ -1,15 +1,23 @@
-/** CN1: which validators a closed node admits while the set changes. */
+/** CN1: whether a node is closed, and which validators it admits while the set changes. */
 
 import type { ClosedOptions } from "../../p2p/options.ts";
+import type { Genesis } from "../../types/genesis.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { Machine } from "../machine/machine.ts";
 
+type Choice = Pick<NodeConfig, "closed" | "open">;
+
+/** Raw bytes need no account and pay no fee, so any peer could read and fill that log. */
+export const closedOf = ({ closed, open }: Choice, { application }: Pick<Genesis, "application">): NodeConfig["closed"] =>
+  closed ?? (application === "null" && open !== true ? { ownNodes: [] } : undefined);
+
 /** Undefined for a node that admits everybody. */
 export function closedOptionsOf(
-  { closed }: Pick<NodeConfig, "closed">,
-  { epochs, replica }: Pick<Machine, "epochs" | "replica">,
+  config: Choice,
+  { epochs, replica, identity }: Pick<Machine, "epochs" | "replica" | "identity">,
 ): ClosedOptions | undefined {
+  const closed = closedOf(config, identity.genesis);
   if (closed === undefined || epochs === undefined) return closed;
   return {
     ...closed,

@@ -11,6 +11,7 @@ import { withMembers } from "../config/switches.ts";
 import { chainOf, createApplication } from "../machine/application.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
+import { closedOf } from "../network/closed.ts";
 
 interface CheckOptions extends JsonChoice {
   readonly passphraseFile: string | undefined;
@@ -27,7 +28,8 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
   requirePossession(genesis.validators, bls);
   await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
   const keys = await readOwnKeys(config, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
-  const { observer, upgradedChain, keyFile, dataDirectory, listen, rpc, peers, signer, closed } = config;
+  const { observer, upgradedChain, keyFile, dataDirectory, listen, rpc, peers, signer } = config;
+  const closed = closedOf(config, genesis);
   const chain = withMembers(genesis, config.members);
   const self = observer ? undefined : findValidatorIndex({ keys, genesis: chain, bls, keyFile, upgradedChain });
   const sealing = (await sealingOf(genesis, { self, keys, keyFile }))?.suite.name ?? null;

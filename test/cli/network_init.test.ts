@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { parseAllDocuments } from "yaml";
 import { type InitOptions, initNetwork } from "../../cli/network_init.ts";
 import { describeNetwork } from "../../cli/network_text.ts";
 import { runProgram } from "../../cli/program.ts";
@@ -12,6 +13,7 @@ import { rollups } from "../../modules/rollups/api.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
+import { kubernetesFiles } from "../../testnet/export/kubernetes.ts";
 import { areBlocksData } from "../../testnet/export/parts.ts";
 import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
@@ -125,6 +127,27 @@ t.test("CN1: network init, a raw network admits no stranger, at a validator or a
   t.same(await closedOf({}, RAW, "v0 v1"), [0, 0]);
   t.same(await closedOf({ closed: true }, RAW, "v0 v1 f0 f1"), [2, 2, 0, 0]);
   t.same(await closedOf({}, undefined, "v0 v1"), [undefined, undefined], "a ledger is public");
+});
+
+t.test("TN45: in Kubernetes, only labelled pods reach the RPC of a raw network", async (t) => {
+  function admittedBy(isPrivate: boolean, fullCount: number) {
+    const node = { validator: 0, host: "a.example", port: 1, rpcPort: 2 };
+    const fullNodes = Array(fullCount).fill({ ...node, isFullNode: true });
+    const [{ text }] = kubernetesFiles({ geneses: ["{}"], validators: [node], fullNodes, isPrivate, keys: [], passphrases: [] });
+    const policies = parseAllDocuments(text)
+      .map((each) => each.toJS())
+      .filter(({ kind }) => kind === "NetworkPolicy");
+    return policies.map(({ spec }) => [
+      ...Object.values(spec.podSelector.matchLabels),
+      ...spec.ingress.map(({ from }) => from?.flatMap(({ podSelector }) => Object.keys(podSelector.matchLabels)).at(-1) ?? "anybody"),
+    ]);
+  }
+  t.same(admittedBy(true, 0), [["sealstone", "anybody", "sealstone/rpc"]]);
+  t.same(admittedBy(true, 1), [
+    ["sealstone", "sealstone/peer", "sealstone/rpc"],
+    ["sealstone-full", "anybody", "sealstone/rpc"],
+  ]);
+  t.same(admittedBy(false, 0), []);
 });
 
 t.test("network init: a network on localhost is not exposed to other machines", async (t) => {

@@ -4,7 +4,7 @@ import { isMap, parseAllDocuments, stringify } from "yaml";
 import { usageFailure } from "../../node/command/failure.ts";
 import type { VenueProgram } from "../../node/venue_file/venue.ts";
 import { imageCommentOf, imageOf } from "./image.ts";
-import { closedObjects, LABEL, RPC_LABELS } from "./network_policy.ts";
+import { closedObjects, LABEL, privatePolicy, RPC_LABELS } from "./network_policy.ts";
 import {
   configurationOf,
   type Engine,
@@ -52,7 +52,7 @@ export const kubernetesFiles: Engine = (parts) => [
     text:
       imageCommentOf(parts.peers) +
       yamlText(parts.validators.flatMap(({ validator, cluster }) => (validator === 0 ? sharedObjects(cluster, parts) : []))) +
-      closedText(parts),
+      policyText(parts),
   },
   ...nodesOf(parts).map((placed) => ({
     path: `${nameOfValidator(placed)}.yaml`,
@@ -97,9 +97,14 @@ function parseManifest(manifest: string, { name }: Pick<PlacedProgram, "name">) 
 
 const yamlText = (objects: readonly unknown[]): string => objects.map((object) => stringify(object, { lineWidth: 0 })).join("---\n");
 
-function closedText({ fullNodes = [] }: NetworkParts): string {
-  const firsts = fullNodes.filter(({ validator }) => validator === 0);
-  const objects = firsts.flatMap((first) => closedObjects({ validators: clusterName(first.cluster), fullNodes: groupName(first) }, first));
+function policyText(parts: NetworkParts): string {
+  const firsts = (parts.fullNodes ?? []).filter(({ validator }) => validator === 0);
+  // Policies add up, so a second one would open the peer port of closed validators.
+  const exposed = parts.isPrivate === true ? nodesOf(parts).filter(({ isFullNode }) => isFullNode === true || !isClosed(parts)) : [];
+  const objects = [
+    ...firsts.flatMap((first) => closedObjects({ validators: clusterName(first.cluster), fullNodes: groupName(first) }, first)),
+    ...new Map(exposed.map((placed) => [groupName(placed), privatePolicy(groupName(placed), placed)])).values(),
+  ];
   return objects.length === 0 ? "" : `---\n${yamlText(objects)}`;
 }
 
@@ -279,7 +284,7 @@ function programCommand({ name, files, node, metricsPort, argumentsOf }: PlacedP
 
 function commandObjects({ name: own, secrets, ...command }: PodCommand, parts: NetworkParts): readonly unknown[] {
   const name = `sealstone-${own}`;
-  const labels = { [OWN_LABEL]: name, ...(isClosed(parts) && RPC_LABELS) };
+  const labels = { [OWN_LABEL]: name, ...((isClosed(parts) || parts.isPrivate === true) && RPC_LABELS) };
   const container = {
     name: own,
     image: imageOf(parts.peers),

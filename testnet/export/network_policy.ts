@@ -1,4 +1,4 @@
-/** TN45 in Kubernetes: who may connect to closed validators, and the one address of their full nodes. */
+/** TN45 in Kubernetes: who may connect to closed validators and to a private network, and the one address of their full nodes. */
 
 import type { Ports } from "./placement.ts";
 
@@ -13,22 +13,27 @@ export function closedObjects(
   { validators, fullNodes }: { readonly validators: string; readonly fullNodes: string },
   { port, rpcPort }: Ports,
 ): readonly unknown[] {
-  const pods = (matchLabels: object) => ({ podSelector: { matchLabels: { ...matchLabels } } });
-  const ingress = [
-    { from: [pods({ [LABEL]: validators }), pods(PEER_LABELS)], ports: [{ protocol: "TCP", port }] },
-    { from: [pods(RPC_LABELS)], ports: [{ protocol: "TCP", port: rpcPort }] },
-  ];
+  const ingress = [{ from: [pods({ [LABEL]: validators }), pods(PEER_LABELS)], ports: [{ protocol: "TCP", port }] }, rpcRule(rpcPort)];
   const ports = [
     { name: "p2p", port },
     { name: "rpc", port: rpcPort },
   ];
   return [
-    {
-      apiVersion: "networking.k8s.io/v1",
-      kind: "NetworkPolicy",
-      metadata: { name: validators },
-      spec: { ...pods({ [LABEL]: validators }), policyTypes: ["Ingress"], ingress },
-    },
+    policyOf(validators, ingress),
     { apiVersion: "v1", kind: "Service", metadata: { name: fullNodes }, spec: { selector: { [LABEL]: fullNodes }, ports } },
   ];
 }
+
+/** Whoever reaches the RPC of a private network reads its log. The nodes guard their peer port themselves, and other operators need it. */
+export const privatePolicy = (group: string, { port, rpcPort }: Ports): unknown =>
+  policyOf(group, [{ ports: [{ protocol: "TCP", port }] }, rpcRule(rpcPort)]);
+
+const pods = (matchLabels: object) => ({ podSelector: { matchLabels: { ...matchLabels } } });
+const rpcRule = (port: number) => ({ from: [pods(RPC_LABELS)], ports: [{ protocol: "TCP", port }] });
+
+const policyOf = (group: string, ingress: readonly unknown[]): unknown => ({
+  apiVersion: "networking.k8s.io/v1",
+  kind: "NetworkPolicy",
+  metadata: { name: group },
+  spec: { ...pods({ [LABEL]: group }), policyTypes: ["Ingress"], ingress },
+});

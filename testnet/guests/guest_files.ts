@@ -6,7 +6,7 @@ import { join } from "node:path";
 import * as z from "zod";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
-import { readJsonFile } from "../../node/config/json_file.ts";
+import { readJsonFile, readLargeJsonFile } from "../../node/config/json_file.ts";
 import { writeKeyFile } from "../../node/config/key_store.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loopbackAddressOf, loopbackHost } from "../network/loopback.ts";
@@ -47,6 +47,8 @@ export async function writeGuestFiles(plan: GuestPlan): Promise<string> {
     peers: fullNodes?.map((address) => ({ addresses: [address] })) ?? (await peersOf(plan)),
     rpc: { host: loopbackHost(), port: listen === undefined ? (rpcPort ?? 0) : 0 },
     history: HISTORY_GB_DEFAULT,
+    // A closed node would admit no other guest.
+    open: (await readLargeJsonFile(join(directory, "genesis.json"), "genesis", applicationSchema)).application === "null" || undefined,
   };
   const path = join(own, "config.json");
   await writeFile(path, `${JSON.stringify(config, undefined, 2)}\n`);
@@ -72,3 +74,4 @@ function peersOf({ directory, validators, twinOf, addressOf }: GuestPlan): Promi
 }
 
 const listenSchema = z.looseObject({ listen: z.array(z.string()) });
+const applicationSchema = z.looseObject({ application: z.string().optional() });

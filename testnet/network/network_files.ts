@@ -241,6 +241,8 @@ export async function writeConfigurations(
         dataDirectory: "data",
         log: { level: "info" },
         ...(files.isForOlderNodes === true || found !== undefined ? {} : { history: HISTORY_GB_DEFAULT }),
+        // Guests must get in, and a testnet listens on loopback.
+        ...(files.isForOlderNodes !== true && found === undefined && files.genesis?.application === "null" && { open: true }),
         ...found,
         listen: [loopbackAddressOf(ports[node])],
         ...(files.forecastStepMs && { forecastStepMs: files.forecastStepMs }),

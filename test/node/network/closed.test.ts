@@ -1,7 +1,7 @@
 /** Whom a closed node admits while the set changes, and what it says without its own nodes. */
 
 import t from "tap";
-import { configSchema } from "../../../node/config/config.ts";
+import { configOfObject, configSchema } from "../../../node/config/config.ts";
 import type { Machine } from "../../../node/machine/machine.ts";
 import { closedOptionsOf } from "../../../node/network/closed.ts";
 import { whyNoOwnNodes } from "../../../node/rpc/diagnostics/why_no_own_nodes.ts";
@@ -10,11 +10,31 @@ t.test("CN1: the present and the next set are admitted, and the previous one unt
   const sets = ["previous", "present", "next"].map((ed25519PublicKey) => ({ validators: [{ ed25519PublicKey }] }));
   const admittedAt = (executedHeight: number): readonly string[] => {
     const machine = { epochs: { links: { sets }, machine: { state: { startHeight: 10 } } }, replica: { status: { executedHeight } } };
-    const options = closedOptionsOf({ closed: { ownNodes: [] } }, machine as unknown as Machine);
+    const options = closedOptionsOf({ closed: { ownNodes: [] } }, { ...machine, identity: { genesis: {} } } as unknown as Machine);
     return ["previous", "present", "next", "other"].filter((key) => options?.isValidatorKey?.(key));
   };
   t.same(admittedAt(10), ["previous", "present", "next"]);
   t.same(admittedAt(11), ["present", "next"]);
+});
+
+t.test("CN1: a node of raw bytes is closed unless its configuration opens it", async (t) => {
+  const optionsOf = (config, application) => closedOptionsOf(config, { identity: { genesis: { application } } } as unknown as Machine);
+  t.same(optionsOf({}, "null"), { ownNodes: [] });
+  t.same(optionsOf({ closed: { ownNodes: ["own"] } }, "null"), { ownNodes: ["own"] });
+  t.strictSame([optionsOf({ open: true }, "null"), optionsOf({}, "ledger")], [undefined, undefined]);
+  t.throws(
+    () =>
+      configOfObject({
+        genesis: "g",
+        keyFile: "k",
+        dataDirectory: "d",
+        listen: ["/ip4/127.0.0.1/tcp/0"],
+        rpc: { port: 0 },
+        open: true,
+        closed: {},
+      }),
+    /"open" or "closed"/,
+  );
 });
 
 t.test("CN2: a node warns only if it lists own nodes and reaches none", async (t) => {
