@@ -7,6 +7,11 @@ export const REVISION_5_CHANGES = {
     modules: ["rekey"],
     without: "Money can be paid or rescued to the id of a key that signs for another account, where nobody can spend it.",
   },
+  keyChangesEndAgents: {
+    revision: 5,
+    modules: ["rekey"],
+    without: "A thief's agent keeps its rights after a change of keys, if the node that lists the agents lies or lags.",
+  },
 
   // Validators and upgrades.
   ownersAccept: {

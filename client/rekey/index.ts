@@ -35,6 +35,7 @@ export interface AccountKey {
 export interface ChangedKey extends AccountKey {
   /** The `account` for further clients. This one can no longer send. */
   readonly signer: Signer;
+  /** The agents that this call has revoked. From revision 5 the chain ends all others too. */
   readonly endedAgents: readonly AccountId[];
   /** The rollups whose inbox got the new key. */
   readonly rollups: readonly number[];
@@ -129,7 +130,8 @@ async function change(
   return { account, key, signer, endedAgents: [...agents, ...rest.agents], rollups: rest.rollups };
 }
 
-/** AK6: only after the change is the list final, since the old key can add no agent. AK13: and rollups get the new key. */
+/** Ends the agents that a chain before revision 5 has left (AK6), and gives rollups the new key (AK13). Only after the change is the list
+ *  of agents final, since the old key can add none. */
 async function endRemaining(client: Client & { readonly account: AccountId }, options: ReadOptions) {
   try {
     const agents = await endAgents(client, options);

@@ -12,6 +12,7 @@ import { ACCOUNT, ID_WORDS, idText, idWords } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import type { ResolveKey } from "../transactions/transaction_reader.ts";
 import type { DeclaredModules } from "./callbacks.ts";
+import type { Dispatch } from "./dispatch.ts";
 import type { Frame } from "./frame.ts";
 import type { StoredModule } from "./module_tree.ts";
 
@@ -38,7 +39,13 @@ export interface SenderAccess extends SecondKeys, KeyChanges {
 /** AK19: the gas of a change pays for so many, also if statements record them. */
 const BALANCES_TAKEN_OVER_MAX = 16;
 
-export const senderAccessOf = ({ state, runtime }: { readonly state: LedgerState; readonly runtime: DeclaredModules }): SenderAccess => ({
+interface SenderParts {
+  readonly state: LedgerState;
+  readonly runtime: DeclaredModules;
+  readonly dispatch: Pick<Dispatch, "hooks" | "forget">;
+}
+
+export const senderAccessOf = ({ state, runtime, dispatch }: SenderParts): SenderAccess => ({
   hasNonceWindow: (id) => state.nonces.find(idWords(id)) !== 0,
   secondKeyOf: (account) => runtime.calleeOf<SecondKeys>("secondKeys")?.callbacks.secondKeyOf(account),
   safeAccountOf: (account) => runtime.calleeOf<SecondKeys>("secondKeys")?.callbacks.safeAccountOf(account),
@@ -48,6 +55,9 @@ export const senderAccessOf = ({ state, runtime }: { readonly state: LedgerState
   strikeWaitingChange: (account) => runtime.calleeOf<SecondKeys>("secondKeys")?.callbacks.strikeWaitingChange(account),
   onKeyChange(account) {
     for (const { callbacks } of runtime.calleesOf<KeyChanges>("keyChanges")) callbacks.onKeyChange(account);
+    if (!state.changes.keyChangesEndAgents) return;
+    for (const module of dispatch.hooks) module.onKeyChange?.(account);
+    dispatch.forget();
   },
 });
 

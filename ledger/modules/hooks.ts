@@ -90,6 +90,8 @@ export interface ModuleHooks {
   readonly fees?: FeeHandler | undefined;
   /** The engine's queries that this module answers. */
   readonly queries?: Partial<Queries> | undefined;
+  /** AK6: ends the rights that the account's old key has granted. It runs inside the change, which may be rolled back, and never fails. */
+  onKeyChange?(account: AccountId): void;
   /** Runs before the first transaction of a block. */
   beginBlock?(block: ExecutableBlock): void;
   /** Runs after every module's `beginBlock`. It must not change the state. */

@@ -250,6 +250,7 @@ export class AccountExecutor {
     agents.set(agent, AGENT.market, market);
     agents.setInteger(agent, AGENT.tillMs, tillMs);
     if (more > 0) this.#state.agentIndex.note(agent);
+    this.#state.agentEndings.renew(agent);
     return ok;
   }
 
@@ -264,11 +265,7 @@ export class AccountExecutor {
     key[SUBACCOUNT.number] = number;
     if (!isForNobody && subaccounts.find(key) === 0) return CODES.subaccountNotFound;
     const sender = words.slice(PAYLOAD.sender, PAYLOAD.sender + ID_WORDS);
-    const served = agents.find(sender);
-    if (served !== 0) {
-      this.#endRights(served);
-      agents.end(served);
-    }
+    this.#state.agentEndings.leave(sender);
     if (isForNobody) return ok;
     const slot = agents.add(sender);
     copyWords(agents.prepare(slot), recordOffset(slot) + AGENT.owner, key, 0, ID_WORDS);
@@ -280,15 +277,6 @@ export class AccountExecutor {
   #askListener(question: (listener: FillListener) => number): number {
     const { listener } = this.#state;
     return listener === undefined ? ok : listener.operate(question, listener.callbacks);
-  }
-
-  #endRights(agent: number): void {
-    const { agents, subaccounts } = this.#state;
-    if (agents.get(agent, AGENT.rights) === AGENT_RIGHTS.none) return;
-    const from = recordOffset(agent) + AGENT.owner;
-    const subaccount = subaccounts.find(agents.table.words(agent).slice(from, from + SUBACCOUNT.keyWords));
-    assert(subaccount !== 0, "X12: a subaccount stays while agents have rights there");
-    subaccounts.set(subaccount, SUBACCOUNT.agents, subaccounts.get(subaccount, SUBACCOUNT.agents) - 1);
   }
 
   /** Whether the agent serves the sender's subaccount with this number. */

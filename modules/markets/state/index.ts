@@ -152,6 +152,7 @@ function start(
     funds: fundsOf(markets),
     pinnedIds: () => [presentParametersOf(markets).venue],
     operations: executor,
+    onKeyChange: (account) => markets.agentEndings.onKeyChange(account),
     beginBlock(context) {
       markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
       markets.isAfterHalt = isHalt({ gapMs: context.timeMs - ledger.meta.timeMs, heartbeatMs: genesis.parameters.heartbeatMs });
@@ -174,7 +175,11 @@ function start(
       markets.freeOrderWork = markets.limits.freeOrderWorkMax;
       executor.setContext(context);
     },
-    endBlock: () => (hasShards() ? hub.finishBlock() : block.finish()),
+    endBlock() {
+      markets.agentEndings.finishBlock();
+      if (hasShards()) hub.finishBlock();
+      else block.finish();
+    },
     takeEvents: () => (hasShards() ? hub : block).takeEvents(),
   };
 }

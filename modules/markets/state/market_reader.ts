@@ -159,7 +159,7 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
     },
     agentsOf: (owner) =>
       state.agentIndex
-        .slotsOf(idWords(owner))
+        .slotsOf(owner)
         .map((slot) => describeAgent(state, slot))
         .sort((left, right) => left.serves.number - right.serves.number || (left.key < right.key ? -1 : 1)),
   };

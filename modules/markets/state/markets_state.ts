@@ -13,6 +13,7 @@ import { type BlockShare, UNBOUNDED_BLOCK } from "../../../ledger/work/interface
 import { isCancellableId, type MarketHalt, type MarketParameters, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { type Changes, changesOf } from "../../../types/revisions.ts";
 import { LISTENER_WORK, MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
+import { AgentEndings } from "./agent_endings.ts";
 import { AgentIndex } from "./agent_index.ts";
 import { Arrivals } from "./arrivals.ts";
 import { bestPricesOf } from "./best_prices.ts";
@@ -69,6 +70,7 @@ export class MarketsState {
   readonly orders: OrderStore;
   readonly agents: RecordStore;
   readonly agentIndex: AgentIndex;
+  readonly agentEndings: AgentEndings;
   readonly arrivals: Arrivals;
   readonly massCancels: MassCancels;
   /** X140: the block's work, or a shard's part of it. */
@@ -133,7 +135,8 @@ export class MarketsState {
     });
     this.log = new EventLog(this.orders.records.table);
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
-    this.agentIndex = new AgentIndex(this.agents);
+    this.agentIndex = new AgentIndex(this.agents, undo);
+    this.agentEndings = new AgentEndings(this);
     this.arrivals = new Arrivals(undo);
     this.massCancels = new MassCancels(this, undo);
     this.quoteNumbers = new QuoteNumbers({ holdings: this.holdings.records, subaccounts: this.subaccounts });

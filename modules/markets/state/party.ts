@@ -71,6 +71,7 @@ export class MarketParty {
     const { agents } = this.#state;
     const slot = this.#agent;
     if (agents.get(slot, AGENT.number) !== number || agents.get(slot, AGENT.rights) < right) return false;
+    if (this.#state.agentEndings.isEnded(slot)) return false;
     const allowed = agents.get(slot, AGENT.market);
     const tillMs = agents.getInteger(slot, AGENT.tillMs);
     return (allowed === ALL_MARKETS || allowed === market) && (tillMs === 0 || tillMs > nowMs);

@@ -41,7 +41,7 @@ export const commands: ModuleCommands = {
         const to = await newKeyIn(input.out, { account: signer.id, earlierSeeds });
         const { secondKeyPays, force } = input;
         const { account, key, endedAgents, rollups } = await client.change({ to, secondKey, secondKeyPays, force }).catch(explain);
-        const text = `The account ${account} now has the key in ${input.out}. Back that file up. Agents ended: ${endedAgents.length}.`;
+        const text = `The account ${account} now has the key in ${input.out}. Back that file up. Its agents have lost their rights.`;
         const advice =
           "A change removes the exit address. If the chain has custody, set it again with `sealstone custody set-exit`.\n" +
           "If somebody else had the old key, check your open orders and your withdrawals.";

@@ -4,6 +4,7 @@ import t from "tap";
 import { query } from "../../../chaos/modules/reading.ts";
 import { encodeTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { accountFromSeed, accountOfRecoveryKey, formatRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
+import { cancelAllOrders, serve, setAgent } from "../../../client/market_operations.ts";
 import { closeAccount, linked, openAccount, pend, post, registerAsset, transfer, voidPending } from "../../../client/operations.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { OPERATIONS_AT } from "../../../ledger/transactions/transaction_bytes.ts";
@@ -16,6 +17,7 @@ import { about, GuardsFixture, protecting } from "../../guards/test/guards_fixtu
 import { margin } from "../../margin/api.ts";
 import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";
 import { DOLLAR, idOf, op, order, slotsOf, USD } from "../../margin/test/margin_fixture.ts";
+import { marketsOf } from "../../markets/state/index.ts";
 import { keyChangeSigningBytes, rekey } from "../api.ts";
 import { state } from "../state/index.ts";
 
@@ -183,6 +185,105 @@ for (const revision of [4, 5]) {
     t.equal(unitsOf(ledger, first.id) === 0n, isOn);
   });
 }
+
+/** Bob and carol are alice's agents. `act` is an operation that needs an agent's rights. */
+function openWithAgents(revision) {
+  const chain = openChain(undefined, undefined, revision);
+  const grant = (key) => setAgent({ key, rights: "trade" });
+  for (const agent of [bob, carol]) {
+    chain.send(agent, [serve({ owner: alice })]);
+    chain.send(alice, [grant(agent)]);
+  }
+  const agents = () =>
+    marketsOf(chain.ledger)
+      .agentsOf(alice)
+      .map(({ key }) => key)
+      .sort();
+  return { ...chain, grant, agents, act: [cancelAllOrders()] };
+}
+
+for (const revision of [4, 5]) {
+  const [refused, isOn] = revision === 5 ? ["noRight", true] : ["ok", false];
+
+  t.test(`AK6, revision ${revision}: the change alone ends the agents, at once and for good`, async (t) => {
+    const { run, send, change, agents, act } = openWithAgents(revision);
+    t.same(
+      run([
+        [bob, act],
+        [alice, change(alice, first)],
+        [bob, act],
+      ]),
+      ["ok", "ok", refused],
+    );
+    t.same([send(bob, act), send(carol, act), agents().length], [refused, refused, isOn ? 0 : 2]);
+  });
+
+  t.test(`AK6, revision ${revision}: the change ends the account's own service, also within its transaction`, async (t) => {
+    const { ledger, send, change, agents, act } = openWithAgents(revision);
+    const inOwnName = isOn ? "linkedOperationFailed" : "ok";
+    t.equal(send(carol, linked([...act, ...change(carol, second), ...act])), inOwnName, "carol has no subaccount of her own");
+    t.equal(send(bob, change(bob, first)), "ok");
+    t.same([marketsOf(ledger).agent(bob) === undefined, agents().includes(bob)], [isOn, !isOn]);
+  });
+
+  t.test(`AK6, revision ${revision}: revocations and new rights may follow in the same transaction`, async (t) => {
+    const { run, change, grant, agents, act } = openWithAgents(revision);
+    const operations = linked([...change(alice, first), setAgent({ key: bob, rights: "none" }), serve(undefined), grant(carol)]);
+    t.same(
+      run([
+        [alice, operations],
+        [bob, act],
+        [carol, act],
+      ]),
+      ["ok", "noRight", "ok"],
+    );
+    t.same(agents(), [carol]);
+  });
+}
+
+t.test("AK6: a rollback takes back a change, and rights that were set after one", async (t) => {
+  const { run, send, change, grant, agents, act } = openWithAgents(5);
+  const failing = (operations) => linked([...operations, pay(carol, 2n ** 120n)]);
+  t.same(
+    run([
+      [alice, failing(change(alice, first))],
+      [bob, act],
+    ]),
+    ["linkedOperationFailed", "ok"],
+  );
+  t.equal(agents().length, 2);
+  run([
+    [alice, [...change(alice, first), grant(carol)]],
+    [first.id, failing([grant(bob)])],
+    [first.id, failing(change(alice, second))],
+  ]);
+  t.same(agents(), [carol]);
+  run([
+    [first.id, [...change(alice, second), grant(bob)]],
+    [second.id, change(alice, third)],
+  ]);
+  t.same([agents(), send(bob, act)], [[], "noRight"], "a second change ends what the key between has set");
+});
+
+t.test("AK6: a node that has listed the agents and a restored one agree, and the ended agents leave room for others", async (t) => {
+  const snapshots = [false, true].map((isRestored) => {
+    const { ledger, send, change, grant, agents } = openWithAgents(5);
+    agents();
+    const keys = Array.from({ length: 15 }, (_, at) => idOf(`agent ${at}`));
+    const results = keys.toReversed().map((key) => {
+      send(bob, [opening(key), pay(key, 1_000n)]);
+      send(key, [serve({ owner: alice })]);
+      return send(alice, [grant(key)]);
+    });
+    t.same(results.slice(-2), ["ok", "tooManyAgents"]);
+    if (isRestored) t.ok(ledger.restore(ledger.snapshot()));
+    t.same([send(alice, change(alice, first)), agents()], ["ok", []]);
+    const snapshot = ledger.snapshot();
+    t.equal(send(first.id, linked([bob, ...keys].map(grant))), "ok");
+    return snapshot.manifest;
+  });
+  t.same(snapshots[0], snapshots[1]);
+});
 
 t.test("AK19: gifts in many assets block no change", async (t) => {
   const { send, change } = openChain();

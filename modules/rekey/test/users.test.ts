@@ -15,7 +15,8 @@ import { protecting } from "../../guards/test/guards_fixture.ts";
 t.setTimeout(400_000);
 
 const MORE = "feeds: { prices: { BTC/USD: } }\nperpetuals: { contracts: { BTC/USD: } }\nguards: {}\n";
-const { url, directory, clientOf, deposit, newCustomer } = await startSiteChain(t, { more: MORE });
+const latest = await startSiteChain(t, { more: MORE });
+const { url, directory, clientOf, deposit, newCustomer } = latest;
 const CHANGE_SLOTS = 4;
 const ORDER = { market: "ETH/USD", size: "0.1", price: "3000" };
 
@@ -50,7 +51,7 @@ t.test("AK1, AK6: orders, open withdrawals and late deposits go with the account
 });
 
 /** An account to which a thief has given an agent, and which it has made its own agent. */
-async function newVictim() {
+async function newVictim({ newCustomer } = latest) {
   const { client: old, seed } = await newCustomer();
   const { client: thief } = await newCustomer();
   await Promise.all([old, thief].map(({ markets }) => markets.deposit({ amount: "900", asset: "USD" })));
@@ -117,8 +118,10 @@ t.test("AK6, AK9, LG9: an agent that leaves does not stop the change, and no dep
   for (const account of [old.account, key]) await t.rejects(checkLogin({ account }, chain), /key has changed/);
 });
 
-t.test("AK8: the second key pays for an account that the thief has closed, and a repeat ends the agents", async (t) => {
-  const { old, seed, thief } = await newVictim();
+/** The second key pays for the change of an account that the thief has closed. */
+async function closedVictim(chain) {
+  const { url, directory, newCustomer } = chain;
+  const { old, seed, thief } = await newVictim(chain);
   const second = await newCustomer();
   for (const { account } of [second.client, thief]) await old.send(protecting(1, { secondKey: account, daily: new Uint8Array(0) }));
   await old.send([closeAccount({ asset: 1, to: thief.account })]);
@@ -127,8 +130,20 @@ t.test("AK8: the second key pays for an account that the thief has closed, and a
   writeFileSync(other, second.seed);
   const keys = ["--seed-file", own, "--second-key-file", other, "--second-key-pays", "--out", out];
   const change = () => runSealstone("rekey", "change", ...keys, "--node", url, "--json");
+  return { old, thief, change };
+}
+
+t.test("AK6, AK8: the second key pays for an account that the thief has closed, and that ends the agents", async (t) => {
+  const { thief, change } = await closedVictim(latest);
+  t.match(await change(), { code: 0 });
+  await t.rejects(thief.markets.buy(ORDER), { reason: "noRight" });
+});
+
+t.test("AK6, AK8, revision 4: after a change that the second key pays for, a repeat ends the agents", async (t) => {
+  const earlier = await startSiteChain(t, { more: MORE, revision: "4" });
+  const { old, thief, change } = await closedVictim(earlier);
   t.match(await change(), { code: 1, stderr: /has its new key, but agents may remain/ });
-  await deposit(old.account);
+  await earlier.deposit(old.account);
   await until("AK10: the exit address is gone", async () => (await old.custody.exit()) === undefined);
   t.match(await change(), { code: 0, json: { endedAgents: [thief.account] } });
 });

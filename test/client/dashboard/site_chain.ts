@@ -27,10 +27,10 @@ rekey: {}
 `;
 
 /** `more` is added to the venue file. With a real `deployment`, the caller reports its entries. */
-export async function startSiteChain(t: Test, { more = "", deployment = DEPLOYMENT, custodyVersion = custodyApi.version } = {}) {
+export async function startSiteChain(t: Test, { more = "", deployment = DEPLOYMENT, custodyVersion = custodyApi.version, revision } = {}) {
   const section = `custody: ${JSON.stringify({ evmChainId: deployment.evmChainId, contract: deployment.contract, witnesses: [WITNESS] })}\n`;
   const venue = createFolder(t).write("venue.yaml", VENUE + section + more);
-  const { directory } = await initNetwork(join(venue, "..", "net"), { venue });
+  const { directory } = await initNetwork(join(venue, "..", "net"), { venue, revision });
   const own = (file) => join(directory, "127.0.0.1", "v0", file);
   const chainId = await setCustodyVersion(own(JSON.parse(readFileSync(own("config.json"), "utf8")).genesis), custodyVersion);
   addToJson(own("config.json"), { listen: ["/ip4/127.0.0.1/tcp/0"], announce: [], rpc: { port: 0, dashboard: true, origins: ["*"] } });
