@@ -13,7 +13,7 @@ import type { Evidence, SignedHeader } from "../types/votes/evidence.ts";
 import { provesFinality } from "../types/votes/fast_finality.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
 import type { Certificate, VotePayload } from "../types/votes/vote.ts";
-import type { BlockTree, ParentFacts, TreeBlock } from "./block_tree.ts";
+import type { BlockTree, ParentFacts } from "./block_tree.ts";
 import type { Certificates } from "./certificates.ts";
 import type { EpochStart } from "./epoch_start.ts";
 import type { ConsensusEffect, ConsensusOptions, ConsensusTimer } from "./interface.ts";
@@ -161,17 +161,6 @@ export function unfinalHeightsOf({ certificates, tree }: Machine): number {
 /** True if this validator may sign at all. Each kind of signature also has its own safety rule (R16, R17). */
 export const canSign = ({ self, stop, doubleSignCheck }: Machine): boolean =>
   self !== undefined && stop === undefined && doubleSignCheck.isOver;
-
-/** True if a block of the current view is too old for our vote. It is not if over a third of the weight has voted for it, since an honest
- *  validator then found it recent enough, and our own clock may be ahead (R14). */
-export function isTooOld(machine: Machine, { blockHash, proposal: { header } }: TreeBlock): boolean {
-  const { timeFloor, epoch, view, pacemaker, votes, options } = machine;
-  if (options.harness?.acceptsOldBlocks === true) return false;
-  const validatorCount = options.validators.set.validators.length;
-  if (!timeFloor.isTooOld(header.timeMs, machine, { view, quorumWaitMs: pacemaker.turn.quorumWaitMs, validatorCount })) return false;
-  const slots = (["vote", "fastVote"] as const).flatMap((kind) => votes.slotsFor({ kind, epoch, view, height: header.height, blockHash }));
-  return 3 * weightOf(machine, new Set(slots.map(({ vote }) => vote.validator))) <= options.validators.totalWeight;
-}
 
 export function weightOf(machine: Machine, indices: Iterable<ValidatorIndex>): number {
   let weight = 0;

@@ -7,12 +7,13 @@
 import { hashHeader } from "../crypto/hashes.ts";
 import { assert } from "../types/assert.ts";
 import type { BlockHeader, Justification, ProposalContents } from "../types/blocks/block.ts";
-import { Height, TimestampMs, View } from "../types/ids.ts";
+import { Height, type TimestampMs, View } from "../types/ids.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX, RANGE_CERTIFICATES_MAX } from "../types/limits.ts";
 import type { VotePayload } from "../types/votes/vote.ts";
 import type { ParentFacts, TreeBlock } from "./block_tree.ts";
 import { isFastBlock } from "./fast_blocks.ts";
-import { bestParentOf, canSign, emit, finalViewOf, isTooOld, leaderUnder, type Machine, persist } from "./machine.ts";
+import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, persist } from "./machine.ts";
+import { isStandIn, isTooOld, noteRefusal, timeOfOwnBlock } from "./old_blocks.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
 import { payloadOnGivingUp, type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
 import { isCommitInherited, isFastVotePostponed } from "./takeover.ts";
@@ -65,9 +66,10 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   }
   if (block.body !== "valid") return undefined;
   const earlyMs = earlyByMs(header, parentOf(machine, block), machine.wallMs);
+  if (earlyMs > 0) machine.timeFloor.noteEarly(header.view);
   if (earlyMs > 0) return clockRecheckAtMs(machine, earlyMs);
   if (isTooOld(machine, block)) {
-    machine.timeFloor.noteRefused(header.view);
+    noteRefusal(machine, block);
     return undefined;
   }
   if (isRaiseRefused(machine, block)) return undefined;
@@ -77,6 +79,7 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   const isFast = isFastBlock(machine, header, parentOf(machine, block));
   // With an older remote signer, we fast-vote for our own block only after a peer has, so that a crash cannot lose the only copy.
   if (isFast && isFastVotePostponed(machine, block)) return undefined;
+  if (isStandIn(machine, header)) machine.timeFloor.standInView = header.view;
   persist(machine, header.view, { votedHash: block.blockHash, votedHeight: header.height, ...(isFast && { isVoteFast: true }) });
   cast(machine, {
     kind: isFast ? "fastVote" : "vote",
@@ -134,7 +137,7 @@ export function startBuild(machine: Machine): number | undefined {
   if (dueMs > machine.nowMs) return dueMs;
   machine.building = { view: machine.view, parentHash: facts.blockHash };
   const { height, view: parentView, blockHash: parentHash } = facts;
-  const timeMs = TimestampMs.of(Math.max(facts.timeMs + 1, machine.wallMs));
+  const timeMs = timeOfOwnBlock(machine, facts);
   const rules = rulesOfChild(facts, machine.options.config.newRulesFromHeight);
   emit(machine, { type: "build", view: machine.view, height: Height.next(height), parentHash, parentView, timeMs, rules });
   return undefined;

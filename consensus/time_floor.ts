@@ -16,19 +16,36 @@ interface Position {
 }
 
 export class TimeFloor {
+  /** The view of the last stand-in block that we have voted for (old_blocks.ts). */
+  standInView: View | undefined;
   /** The observed time minus the monotonic clock. It never falls, so neither faulty leaders nor late blocks can set it back. */
   #observedOffsetMs: number | undefined;
   /** The first view in which we have refused a block since the last final one; during a suspension, since the last timely one. */
   #refusedView: View | undefined;
+  /** The last view whose block was too far ahead of our clock. */
+  #earlyView: View | undefined;
+
+  ageMs(timeMs: TimestampMs, moment: Moment): number {
+    return this.#presentMs(moment) - timeMs;
+  }
 
   /** True if a block with this time is older than the allowed clock difference plus the time that its view may take. */
   isTooOld(timeMs: TimestampMs, moment: Moment, { quorumWaitMs, ...position }: Position & { readonly quorumWaitMs: number }): boolean {
     if (this.#isSuspendedAt(position)) return false;
-    return this.#presentMs(moment) - timeMs > Math.min(BLOCK_AGE_MS_MAX, BLOCK_TIME_DRIFT_MS_MAX + quorumWaitMs);
+    return this.ageMs(timeMs, moment) > Math.min(BLOCK_AGE_MS_MAX, BLOCK_TIME_DRIFT_MS_MAX + quorumWaitMs);
   }
 
   noteRefused(view: View): void {
     this.#refusedView ??= view;
+  }
+
+  noteEarly(view: View): void {
+    this.#earlyView = view;
+  }
+
+  /** True if a block of a later view was too far ahead of our clock, so that our clock may be slow. */
+  wasEarlyAfter(view: View): boolean {
+    return this.#earlyView !== undefined && this.#earlyView > view;
   }
 
   /** A final block is *timely* if it arrived no older than the allowed clock difference. It shows that a quorum accepts our time. */

@@ -64,12 +64,22 @@ export function createBlockTimeChecker(
     return `is dated ${Math.ceil(aheadMs)} ms ahead of the true time, while no quorum's clocks were over ${Math.ceil(clocksMs)} ms ahead`;
   }
 
-  function findTooEarly({ header }: FinalBlockSeen, span: Span): string | undefined {
+  /** After failed views, any leader may propose the least time. It succeeds only if some clock is wrong, or a validator Byzantine. */
+  function mayStandIn({ header, parent }: FinalBlockSeen, toUs: number): boolean {
+    if (header.view === header.parentView + 1 || (parent !== undefined && header.timeMs !== parent.timeMs + 1)) return false;
+    return holdersOf(cluster).some((validator) => {
+      const { aheadMs, behindMs } = clocks.rangeOf(validator, { fromUs: 0, toUs });
+      return aheadMs + behindMs > 0 || !cluster.honest.has(validator);
+    });
+  }
+
+  function findTooEarly(seen: FinalBlockSeen, span: Span): string | undefined {
+    const { header } = seen;
     const proposer = holderOf(cluster, header.proposer);
     const earlyMs = genesisTimeMs + span.fromUs / 1_000 - header.timeMs;
     if (earlyMs <= TRACE_ERROR_MS_MAX || !cluster.honest.has(proposer)) return undefined;
     const { behindMs } = clocks.rangeOf(proposer, span);
-    if (earlyMs <= TRACE_ERROR_MS_MAX + behindMs) return undefined;
+    if (earlyMs <= TRACE_ERROR_MS_MAX + behindMs || mayStandIn(seen, span.toUs)) return undefined;
     const clock = `the clock of its proposer, validator ${proposer}, was at most ${Math.ceil(behindMs)} ms behind`;
     return `is dated ${Math.floor(earlyMs)} ms before an ancestor was signed, while ${clock}`;
   }

@@ -14,14 +14,18 @@ interface FinalBlock {
 }
 
 /** The blocks that validator 3 executes from 3 s to `untilMs`. Times count from genesis. */
-function blocksWith(faults: readonly object[], { untilMs = 8_000, finality = "classic" } = {}): readonly FinalBlock[] {
+function blocksWith(
+  faults: readonly object[],
+  { untilMs = 8_000, finality = "classic", heartbeatMs = 200, more = {} } = {},
+): readonly FinalBlock[] {
   const { scenario } = parseScenario({
     version: 1,
     application: "null",
-    protocol: { heartbeatMs: 200, deltaMsMin: 50, deltaMsMax: 200 },
+    protocol: { heartbeatMs, deltaMsMin: 50, deltaMsMax: 200 },
     ...(finality === "fast" ? { finality, workload: { perSecond: 5 } } : { workload: { clients: 0 } }),
     faults,
     phases: { faultsMs: untilMs },
+    ...more,
   });
   const blocks: FinalBlock[] = [];
   const signedAtMs = new Map<number, number>();
@@ -112,4 +116,53 @@ t.test("R14: wrong clocks that a quorum needs, the chain goes on after a halt", 
   for (const [name, clocks] of Object.entries(cases))
     for (const [kind, halt] of Object.entries(HALTS))
       t.ok(blocksWith([...clocks, ...halt], { untilMs: 28_000 }).filter(({ atMs }) => atMs > 23_000).length >= 3, `${name}, ${kind}`);
+});
+
+const lostVotes = (at: number, forMs: number) => ({
+  type: "drop",
+  from: "all",
+  to: "all",
+  chance: "100%",
+  kinds: ["vote"],
+  at,
+  for: forMs,
+});
+
+t.test("R14: a slow leader is paused for its old blocks, and then a quorum needs its vote, the chain goes on", async (t) => {
+  const down = { type: "kill", validator: 1, at: "105s", for: "30s" };
+  const restarts = [0, 2, 3].map((validator) => ({ type: "kill", validator, at: "105s", for: "5s" }));
+  const cases = [
+    { name: "at revision 4", faults: skews([0], "-10m"), more: { revision: 4 } },
+    { name: "its clock passes the parent's time", faults: skews([0], "-8s") },
+    { name: "all restart", faults: [...skews([0], "-10m"), ...restarts] },
+  ];
+  for (const { name, faults, more } of cases) {
+    const blocks = blocksWith([...faults, down], { untilMs: 135_000, heartbeatMs: 3_000, more });
+    const first = blocks.find(({ signedMs }) => signedMs > 105_000);
+    t.ok(first?.atMs < 122_000 && first.proposer !== 0, name);
+    t.ok(blocks.filter(({ signedMs }) => signedMs > 105_000).length >= 3, name);
+  }
+});
+
+t.test("R14: a paused validator with a right clock gets no proposals while a quorum needs it, the halt is not hidden", async (t) => {
+  for (const forMs of [14_000, 14_500, 15_000, 15_500, 16_000]) {
+    const deaf = { type: "drop", from: "all", to: [0], chance: "100%", kinds: ["proposal"], at: "25s", for: forMs };
+    const down = [
+      { type: "kill", validator: 0, at: "1s", for: "21s" },
+      { type: "kill", validator: 1, at: "25s", for: "19s" },
+    ];
+    const after = blocksWith([...down, deaf], { untilMs: 44_000, heartbeatMs: 500 }).filter(({ signedMs }) => signedMs > 26_000);
+    t.ok(after.length > 0 && after.every(({ signedMs, timeMs }) => signedMs - timeMs < 500), `${forMs} ms`);
+  }
+});
+
+t.test("R14: all prepare votes are lost while one clock is slow, the halt is not hidden", async (t) => {
+  for (const slow of everybody) {
+    const blocks = blocksWith([...skews([slow], "-10m"), lostVotes(2_000, 30_000)], { untilMs: 38_000, heartbeatMs: 1_000 });
+    t.strictSame(
+      blocks.filter(({ signedMs, timeMs }) => signedMs > 32_000 && signedMs - timeMs > 2_600),
+      [],
+      `validator ${slow}`,
+    );
+  }
 });
