@@ -6,7 +6,14 @@ import { TABLE_DEPTHS } from "../limits.ts";
 import type { HashBatch, NodeList } from "../tables/hash_batch.ts";
 import { compareKeys, KeyOrder } from "../tables/key_order.ts";
 import { RecordIndex } from "../tables/record_index.ts";
-import { ACCOUNT, ACCOUNT_FLAG_ISSUER, ACCOUNT_FLAG_WATCHED, ID_WORDS, RECORD_WORDS } from "../tables/record_layout.ts";
+import {
+  ACCOUNT,
+  ACCOUNT_FLAG_CAPPED,
+  ACCOUNT_FLAG_ISSUER,
+  ACCOUNT_FLAG_WATCHED,
+  ID_WORDS,
+  RECORD_WORDS,
+} from "../tables/record_layout.ts";
 import { RecordTable, recordOffset } from "../tables/record_table.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 import { AMOUNT_WORDS, addAmount, copyWords, isAmountZero, isCovered, isSumInRange, subtractAmount } from "./amounts.ts";
@@ -163,11 +170,12 @@ export class AccountStore implements Undoable {
     this.setWord(slot, ACCOUNT.sender, sender);
   }
 
-  /** L7: available = credits posted − debits posted − debits pending; the issuer of the asset has no bound but overflow. */
+  /** L7: available = credits posted − debits posted − debits pending; an issuer has no bound but overflow, or nothing while it is capped. */
   hasFunds(slot: number, amount: Uint32Array, from: number): boolean {
     const words = this.table.words(slot);
     const at = recordOffset(slot);
-    if (((words[at + ACCOUNT.flags] as number) & ACCOUNT_FLAG_ISSUER) !== 0) return true;
+    const flags = words[at + ACCOUNT.flags] as number;
+    if ((flags & ACCOUNT_FLAG_ISSUER) !== 0) return (flags & ACCOUNT_FLAG_CAPPED) === 0 || isAmountZero(amount, from);
     const fields = { credits: at + ACCOUNT.creditsPosted, debits: at + ACCOUNT.debitsPosted, pending: at + ACCOUNT.debitsPending };
     return isCovered(words, fields, amount, from);
   }

@@ -37,7 +37,7 @@ export interface ModuleState {
   readonly issuesAsset?: boolean;
   /** AK3, AK4: it finds `senders` in its context. */
   readonly changesKeys?: boolean;
-  /** X331: it finds `issuers` in its context. */
+  /** X331, X550: it finds `issuers` in its context. */
   readonly changesIssuers?: boolean;
   /** MK42: it may have `duties` among its handlers. */
   readonly usesSealingKey?: boolean;

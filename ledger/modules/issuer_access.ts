@@ -1,4 +1,5 @@
-/** Hands an asset to another issuer (X331). Only the venue module finds this in its context, as `issuers`. */
+/** Hands an asset to another issuer (X331), and caps its supply (X550). Only the modules venue and settlement find this in their
+ *  context, as `issuers`. */
 
 import { assert } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -6,7 +7,7 @@ import { isKeylessAccountId } from "../../types/modules/table_layout.ts";
 import { AMOUNT_WORDS, readAmount, writeAmount } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
-import { ACCOUNT, ACCOUNT_FLAG_ISSUER } from "../tables/record_layout.ts";
+import { ACCOUNT, ACCOUNT_FLAG_CAPPED, ACCOUNT_FLAG_ISSUER } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
 import type { Frame } from "./frame.ts";
 
@@ -19,6 +20,10 @@ export interface IssuerAccess {
   /** Undefined if the asset is not registered. `isFounder`: the genesis names this account as an issuer. */
   issuerOf(asset: number): { readonly issuer: AccountId; readonly isFounder: boolean } | undefined;
   replace(change: IssuerChange): "ok" | "issuerFixed" | "badIssuer";
+  /** Whether a cap would hold: the issuer must be able to pay fees, and a pending transfer is posted without a check. */
+  canCap(asset: number): boolean;
+  /** While the supply is capped, each payment by the issuer in the asset fails for lack of funds. The asset must be registered. */
+  setCapped(asset: number, cap: { readonly isCapped: boolean }): void;
 }
 
 const REPLACE_WORK = 8;
@@ -38,7 +43,25 @@ export const issuerAccessOf = (state: LedgerState, frame: Frame): IssuerAccess =
       return frame.halt(error);
     }
   },
+  canCap(asset) {
+    frame.spend(1);
+    const slot = issuerSlotOf(state, asset);
+    const pending = readAmount(state.accounts.table.words(slot), recordOffset(slot) + ACCOUNT.debitsPending);
+    return pending === 0n && asset !== state.options.genesis.parameters.feeAsset;
+  },
+  setCapped(asset, cap) {
+    frame.spendToWrite(1);
+    setCapped(state, issuerSlotOf(state, asset), cap);
+  },
 });
+
+const issuerSlotOf = ({ accounts, assets }: LedgerState, asset: number): number =>
+  accounts.find(accountKey(assets.describe(asset).issuer, asset));
+
+function setCapped({ accounts }: LedgerState, slot: number, { isCapped }: { readonly isCapped: boolean }): void {
+  const flags = accounts.table.word(slot, ACCOUNT.flags) & ~ACCOUNT_FLAG_CAPPED;
+  accounts.setWord(slot, ACCOUNT.flags, isCapped ? flags | ACCOUNT_FLAG_CAPPED : flags);
+}
 
 function replaceIssuer(state: LedgerState, { asset, issuer }: IssuerChange): ReturnType<IssuerAccess["replace"]> {
   const { accounts, assets, changes } = state;
@@ -60,6 +83,8 @@ function replaceIssuer(state: LedgerState, { asset, issuer }: IssuerChange): Ret
   const overflows = !accounts.canDebit(to, debt, 0) || !accounts.canCredit(from, debt, 0);
   if (overflows && !changes.issuerTotalsRestart) return "badIssuer";
   for (const slot of [from, to]) accounts.setWord(slot, ACCOUNT.flags, accounts.table.word(slot, ACCOUNT.flags) ^ ACCOUNT_FLAG_ISSUER);
+  if ((accounts.table.word(from, ACCOUNT.flags) & ACCOUNT_FLAG_CAPPED) !== 0)
+    for (const slot of [from, to]) setCapped(state, slot, { isCapped: slot === to });
 
   // A thief can run the totals up to their limit, but the balances always fit. So the totals restart from those (X331).
   if (overflows) for (const slot of [from, to]) setPosted(state, slot, 0n);

@@ -32,6 +32,8 @@ export const ACCOUNT = {
 export const ACCOUNT_FLAG_ISSUER = 1;
 /** Its movements are recorded, and it cannot be closed (MK27). */
 export const ACCOUNT_FLAG_WATCHED = 2;
+/** An issuer that cannot overdraw for now, so the supply cannot rise (L7). */
+export const ACCOUNT_FLAG_CAPPED = 4;
 
 /** Nonce window of one sender: 256 bits, one for each nonce of [base, base + 256), at bit (nonce mod 256). */
 export const SENDER = { id: 0, base: 8, bitmap: 16 } as const;

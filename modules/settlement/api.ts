@@ -29,10 +29,10 @@ export const settlement = defineModule({
   id: 10,
   name: "settlement",
   version: 2,
-  added: { 2: { tables: ["announced"], operations: ["coverDividend"], events: ["dividendCovered"], errors: ["dividendNotFound"] } },
+  added: { 2: { errors: ["cannotCapSupply"] } },
   maturity: "beta",
   hookWork: 16_384,
-  gas: { offer: 48, accept: 64, decline: 48, collect: 32, dividend: 128, coverDividend: 32 },
+  gas: { offer: 48, accept: 64, decline: 48, collect: 32, dividend: 128 },
   needs: [markets],
   /** What an open offer locks in the fee asset, and how far ahead a record time must be. Less than a day is for test chains. */
   parameters,
@@ -63,8 +63,6 @@ export const settlement = defineModule({
     /** X117: the last offer that was made before an asset's latest record. */
     records: { key: { asset: t.u32 }, value: { offer: t.u64 }, depth: 11, ordered: true },
     totals: { key: {}, value: totals, depth: 4 },
-    /** X550: the supply at a dividend's announcement, until its record. */
-    announced: { key: { asset: t.u32 }, value: { supply: t.u128 }, depth: 11 },
   },
   rows: {
     offers: { stake: 1 },
@@ -78,7 +76,6 @@ export const settlement = defineModule({
     notes: { follows: "markets.subaccounts" },
     claims: { follows: "ledger.accounts" },
     records: { follows: "dividends" },
-    announced: { follows: "dividends" },
   },
   operations: {
     offer: { ...legs, taker: t.account, expiryMs: t.u64 },
@@ -86,8 +83,6 @@ export const settlement = defineModule({
     decline: { offer: t.u64 },
     collect: { asset: t.u32 },
     dividend: { asset: t.u32, ...dividend },
-    /** X550: pays in for shares that were issued after the announcement. */
-    coverDividend: { asset: t.u32, payAsset: t.u32, amount: t.u128 },
   },
   events: {
     offered: { ...parties, ...legs, expiryMs: t.u64 },
@@ -99,7 +94,6 @@ export const settlement = defineModule({
     dividendMissed: part,
     dividendEnded: { asset, payAsset: t.u32, paid: t.u128, returned: t.u128, omitted: t.u128 },
     owing: { account: t.indexed(t.account), asset: t.u32, amount: t.u128 },
-    dividendCovered: { asset, payAsset: t.u32, amount: t.u128 },
   },
   queries: {
     status: { input: {}, output: { timeMs: t.u64, ...parameters, open: t.u32, announced: t.u32, ...totals } },
@@ -134,6 +128,7 @@ export const settlement = defineModule({
     dividendPending: "The asset has a dividend that is not paid out yet. Announce the next one after that.",
     holdersOmitted:
       "Some of this asset lies where it gets no dividend: in a cold account, on a shard or in another module. To pay the others, add --partial.",
-    dividendNotFound: "No dividend on this asset, and in this paying asset, waits for its record. See: sealstone settlement dividend list",
+    cannotCapSupply:
+      "Nothing may be issued until the record. So the fee asset pays no dividend, and your pending transfers of the asset must end first.",
   },
 });

@@ -147,7 +147,7 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
     "Use a shorter time to live, or 0 for the longest.",
   ),
   insufficientFunds: describe(
-    "The payer's available balance is below the amount, or below the deposit of a new row.",
+    "The payer's available balance is below the amount, or below the deposit of a new row. An issuer has none until its dividend's record.",
     "Fund the payer, or pay less. Pending transfers reserve money too, and GET /v1/deposits has the deposits.",
   ),
   debitsOverflow: describe("The payer's debits would reach 2^128.", "Use a smaller amount or another account."),

@@ -81,8 +81,6 @@ export interface SettlementClient {
   ): Promise<readonly (OfferView & { readonly isFirm: boolean; readonly firmUntilMs: number })[]>;
   /** For an issuer: pays in a dividend. It cannot be taken back. */
   dividend(dividend: NewDividend, options?: OperationOptions): Promise<Receipt>;
-  /** Pays in for shares that were issued after the announcement, without which the record waits. What is left goes to the issuer. */
-  coverDividend(cover: Pick<NewDividend, "asset" | "amount">, options?: OperationOptions): Promise<Receipt>;
   /** The dividends that are not paid out yet, and the chain's notice period, as one node reports them. */
   dividends(options?: ReadOptions): Promise<{ readonly noticeMs: number; readonly dividends: readonly DividendView[] }>;
   /** Opens your account in an asset, if need be, and takes what could not be paid to you without it. */
@@ -132,12 +130,6 @@ export const settlement: ClientExtension<"settlement", SettlementClient> = {
         const [{ asset }, paid] = [await client.asset(given.asset ?? ""), await parseAmount(client, given.amount, "amount")];
         const { recordMs, isPartial = false } = given;
         const operation = raw.operations.dividend({ asset, payAsset: paid.asset, amount: paid.units, recordMs, isPartial });
-        return client.send([operation], { ...options, debits: [paid.asset] });
-      },
-      async coverDividend(given, options) {
-        checkKeys(given, ["asset", "amount"], 'coverDividend({ asset: "ACME", amount: "500 USD" })');
-        const [{ asset }, paid] = [await client.asset(given.asset ?? ""), await parseAmount(client, given.amount, "amount")];
-        const operation = raw.operations.coverDividend({ asset, payAsset: paid.asset, amount: paid.units });
         return client.send([operation], { ...options, debits: [paid.asset] });
       },
       dividends: (options) => dividends(client, raw, options),

@@ -1,4 +1,4 @@
-/** `sealstone settlement dividend pay`, `cover` and `list` (X53, X550). */
+/** `sealstone settlement dividend pay` and `list` (X53). */
 
 import { KEY, required, TRUST } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
@@ -26,18 +26,6 @@ export const DIVIDEND_COMMANDS: CommandTable = {
     run: (client, { asset, amount, record, partial }) => client.dividend({ asset, amount, recordMs: record, isPartial: partial }),
     text: (_, { asset, amount, record }) => `the holders of ${asset} at ${timeText(record)} share ${amount}`,
     json: (_, { asset, amount, record }) => ({ recordMs: record, asset, amount }),
-  }),
-  "settlement dividend cover": send({
-    about: "pay in the dividend of shares that were issued after its announcement",
-    input: {
-      "<asset>": "a symbol or a number",
-      ...KEY,
-      "--amount <amount>": required('such as "500 USD"; what the record does not need goes to the issuer'),
-    },
-    examples: ['settlement dividend cover ACME --amount "500 USD" --seed-file issuer.seed'],
-    run: (client, { asset, amount }) => client.coverDividend({ asset, amount }),
-    text: (_, { asset, amount }) => `paid in ${amount} for new shares of ${asset}`,
-    json: (_, { asset, amount }) => ({ asset, amount }),
   }),
   "settlement dividend list": read({
     about: "list the dividends that are not paid out yet",

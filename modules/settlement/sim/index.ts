@@ -4,7 +4,7 @@ import type { ModuleSim } from "../../../chaos/module_sim.ts";
 import { namesModule } from "../../../chaos/modules/named.ts";
 import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
 import { settlement } from "../api.ts";
-import { collectDebt, coverDividend } from "./scripts.ts";
+import { collectDebt } from "./scripts.ts";
 import { createTestOracle } from "./test_oracle.ts";
 import { dealersOf, PARAMETERS, startSettlementWorkload } from "./workload.ts";
 
@@ -14,5 +14,5 @@ export const sim: ModuleSim = {
   genesis: (keys) => (namesModule(keys.scenario, settlement.name) ? { spenders: dealersOf(keys) } : undefined),
   startWorkload: (context) => (namesModule(context.scenario, settlement.name) ? startSettlementWorkload(context) : undefined),
   createTestOracle: ({ ledger }) => createTestOracle({ ledger, feeAsset: FEE_ASSET }),
-  scripts: (context) => [collectDebt(context), coverDividend(context)],
+  scripts: (context) => [collectDebt(context)],
 };

@@ -19,15 +19,10 @@ export interface Register {
 }
 
 interface ModelDividend extends Named<"dividendAnnounced"> {
-  amount: bigint;
   register: Register | undefined;
   /** Undefined before the record. */
   due: string[] | undefined;
   paid: bigint;
-  /** What is paid in beyond `amount`, until the record. */
-  cover: bigint;
-  /** X550: the supply at the announcement, as the test oracle has read it. */
-  announced?: bigint | undefined;
 }
 
 const LEGS = ["giveAsset", "giveAmount", "wantAsset", "wantAmount", "maker", "taker"] as const;
@@ -47,16 +42,12 @@ export class SettlementModel {
     if (event.name === "owing") return undefined;
     if (event.name === "dividendAnnounced") {
       if (this.dividends.has(event.asset)) return `X53: asset ${event.asset} has two dividends at once`;
-      this.dividends.set(event.asset, { ...event, register: undefined, due: undefined, paid: 0n, cover: 0n });
+      this.dividends.set(event.asset, { ...event, register: undefined, due: undefined, paid: 0n });
       return undefined;
     }
     const dividend = this.dividends.get(event.asset);
     if (dividend === undefined) return `X53: ${event.name} without a dividend`;
     if (event.name === "recorded") return timeMs < dividend.recordMs ? "X53: a record came early" : this.#record(dividend, event.supply);
-    if (event.name === "dividendCovered") {
-      dividend.cover += event.amount;
-      return dividend.due === undefined ? undefined : "X550: a dividend was covered after its record";
-    }
     if (event.name === "dividendPaid") return pay(dividend, event);
     if (event.name === "dividendMissed") return `X119: ${event.account} has missed ${event.amount}`;
     this.dividends.delete(event.asset);
@@ -70,7 +61,7 @@ export class SettlementModel {
     const sums = new Map<number, bigint>();
     const add = (asset: number, amount: bigint) => sums.set(asset, (sums.get(asset) ?? 0n) + amount);
     for (const { giveAsset, giveAmount } of this.offers.values()) add(giveAsset, giveAmount);
-    for (const { payAsset, amount, paid, cover } of this.dividends.values()) add(payAsset, amount + cover - paid);
+    for (const { payAsset, amount, paid } of this.dividends.values()) add(payAsset, amount - paid);
     return sums;
   }
 
@@ -86,13 +77,7 @@ export class SettlementModel {
   }
 
   #record(dividend: ModelDividend, supply: bigint): string | undefined {
-    const { asset, register, announced = 0n } = dividend;
-    const paidIn = dividend.amount + dividend.cover;
-    const scaled = dividend.amount * supply;
-    if (announced > 0n && supply > announced) dividend.amount = scaled / announced + BigInt(scaled % announced > 0n);
-    dividend.cover = 0n;
-    const { amount } = dividend;
-    if (amount > paidIn) return `X550: ${supply} shares need ${amount}, and only ${paidIn} are paid in`;
+    const { asset, amount, register } = dividend;
     if (register?.supply !== supply) return `X53: the record counts ${supply}, and ${register?.supply} are issued`;
     for (const offer of this.offers.values()) offer.isLapsed ||= offer.giveAsset === asset || offer.wantAsset === asset;
     const partOf = (held: bigint): bigint => (held <= 0n ? 0n : (amount * held) / supply);

@@ -16,9 +16,3 @@ export function* collectDebt({ actors: [maker, taker], ledger }: ScriptContext):
   yield* waitFor((each) => rowsOf(each, settlement, "owed").find(({ account }) => account === maker.account));
   yield send(maker, operation("openAccount", { asset, account: maker.account }), slotsOf(settlement, "collect", { asset }));
 }
-
-/** X550: anybody can pay in for new shares. */
-export function* coverDividend({ actors: [, giver] }: ScriptContext): Script {
-  yield* waitFor((each) => rowsOf(each, settlement, "announced").length > 0);
-  yield send(giver, slotsOf(settlement, "coverDividend", { asset, payAsset: FEE_ASSET, amount: 1_000n }));
-}

@@ -49,12 +49,6 @@ export function createTestOracle(
       const owed = entriesOf<Owed>(active.tables.owed as TableReader);
       for (const dividend of model.dividends.values())
         if (dividend.due === undefined) dividend.register = registerOf(ledger, dividend, { model, owed, accounts });
-      // The supply within the announcement's block is known only to the module.
-      for (const { asset, supply } of reading.rowsOf(ledger, settlement, "announced")) {
-        const dividend = model.dividends.get(asset);
-        if (dividend === undefined || dividend.due !== undefined) return `X550: a supply of asset ${asset} has outlived its record`;
-        dividend.announced ??= supply;
-      }
       return findImbalance(ledger, active, { model, owed, feeAsset });
     },
   };

@@ -1,12 +1,13 @@
 /** What all parts of the module use. */
 
 import type { ModuleContext } from "../../../ledger/modules/interface.ts";
+import type { IssuerAccess } from "../../../ledger/modules/issuer_access.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { settlement } from "../api.ts";
 import type { SettlementLimits } from "../limits.ts";
 
-export type Given = ModuleContext<typeof settlement> & { readonly markets: MarketsService };
+export type Given = ModuleContext<typeof settlement> & { readonly markets: MarketsService; readonly issuers: IssuerAccess };
 export type Context = Given & { readonly limits: SettlementLimits };
 
 export interface Payment {

@@ -1,5 +1,5 @@
 /** X53 dividends: announcement, record and payout. X117 the record ends orders and offers. X118 a holding is paid for what it had at the
- *  record. X119 all other holders get a claim, and are paid once all are counted. X550 new shares dilute no dividend. */
+ *  record. X119 all other holders get a claim, and are paid once all are counted. X550 nothing is issued before the record. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
@@ -25,25 +25,18 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
   if (aheadMs < Math.max(1, 1_000 * parameters.noticeSeconds) || aheadMs > RECORD_DAYS_MAX * DAY_MS) return "badRecordTime";
   if (tables.dividends.has({ asset })) return "dividendPending";
   if (!isPartial && omitsHolders(context, asset)) return "holdersOmitted";
+  if (capsSupply(context) && !context.issuers.canCap(asset)) return "cannotCapSupply";
   // SH13: the record could not end the orders there.
   markets.shards.requireOnHub(({ base }) => base === asset);
   bank.take({ asset: payAsset, amount });
   tables.dividends.put({ asset }, { payAsset, amount, recordMs, isPartial, supply: 0n, omitted: 0n, left: amount, cursor: 0, end: 0 });
   tables.schedule.put({ recordMs, asset }, {});
-  if (context.changes.dividendsPerShare && context.api.version >= 2) tables.announced.put({ asset }, { supply: bank.supplyOf(asset) });
+  if (capsSupply(context)) context.issuers.setCapped(asset, { isCapped: true });
   context.emit.dividendAnnounced(input);
   return "ok";
 }
 
-export function coverDividend({ tables, bank, emit }: Context, input: ValuesOf<typeof settlement.operations.coverDividend>) {
-  const { asset, payAsset, amount } = input;
-  const dividend = tables.dividends.get({ asset });
-  if (dividend?.payAsset !== payAsset || !tables.announced.has({ asset })) return "dividendNotFound";
-  bank.take({ asset: payAsset, amount });
-  tables.dividends.put({ asset }, { ...dividend, left: dividend.left + amount });
-  emit.dividendCovered(input);
-  return "ok";
-}
+const capsSupply = ({ changes, api }: Context): boolean => changes.dividendsPerShare && api.version >= 2;
 
 /** X53: the unit of an asset that was listed as a base is one whole, whatever that is worth. So a lot of it is enough. */
 function isLargeEnough(context: Context, { payAsset, amount }: Pick<Dividend, "payAsset" | "amount">): boolean {
@@ -88,15 +81,9 @@ function record(context: Context, due: { readonly recordMs: number; readonly ass
   const { tables, markets } = context;
   const { asset } = due;
   const supply = context.bank.supplyOf(asset);
-  const covered = coveredOf(context, asset, supply);
-  if (covered === undefined) {
-    // It goes behind the records that are due, so that it holds up none of them.
-    tables.schedule.delete(due);
-    tables.schedule.put({ recordMs: context.block.timeMs + 1, asset }, {});
-    return true;
-  }
   const omitted = supply - BigInt((markets.asset(asset) as MarketAsset).held) * grainOf(context, asset);
-  const dividend = { ...covered, supply, omitted, cursor: 1, end: markets.holdingsEnd() };
+  const dividend = { ...(tables.dividends.get({ asset }) as Dividend), supply, omitted, cursor: 1, end: markets.holdingsEnd() };
+  if (capsSupply(context)) context.issuers.setCapped(asset, { isCapped: false });
   context.emit.recorded({ asset, supply });
   if (supply > 0n) endOrders(context, asset, dividend);
   tables.records.put({ asset }, { offer: totalsOf(context).offers });
@@ -104,21 +91,6 @@ function record(context: Context, due: { readonly recordMs: number; readonly ass
   tables.schedule.delete(due);
   beginCount(context, asset);
   return true;
-}
-
-/** X550: the dividend with the amount that keeps its part per share at this supply. It returns the cover that is left over to the issuer.
- *  Undefined: too little is paid in. */
-function coveredOf(context: Context, asset: number, supply: bigint): Dividend | undefined {
-  const { tables, bank, api } = context;
-  const dividend = tables.dividends.get({ asset }) as Dividend;
-  const announced = api.version < 2 ? undefined : tables.announced.get({ asset })?.supply;
-  if (announced === undefined) return dividend;
-  const amount = announced === 0n || supply <= announced ? dividend.amount : (dividend.amount * supply + announced - 1n) / announced;
-  if (amount > dividend.left) return undefined;
-  tables.announced.delete({ asset });
-  if (dividend.left > amount)
-    payOrOwe(context, { account: bank.issuerOf(asset), asset: dividend.payAsset, amount: dividend.left - amount });
-  return { ...dividend, amount, left: amount };
 }
 
 /** X117: orders stay only where the dividend on a lot is known to be worth less than a tick. */

@@ -4,7 +4,7 @@ import { decoded, implement, type ModuleState } from "../../../ledger/modules/in
 import { LISTED_MAX, NOTICE_SECONDS_MIN, settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS, type SettlementLimits } from "../limits.ts";
 import { type Context, type Given, totalsOf } from "./context.ts";
-import { announce, coverDividend, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
+import { announce, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
 import { fundsOf } from "./funds.ts";
 import { addToEscrow, countHolders } from "./holders.ts";
 import { accept, decline, expireOffers, firmUntilMsOf, isFirm, makeOffer, type Offer, offerOf } from "./offers.ts";
@@ -13,7 +13,7 @@ export const state = settlementWithLimits(SETTLEMENT_LIMITS);
 
 /** Other limits give other results, and so another chain. For tests that reach them. */
 export function settlementWithLimits(limits: SettlementLimits): ModuleState {
-  return implement(settlement, (given: Given) => {
+  const handlers = implement(settlement, (given: Given) => {
     const context: Context = { ...given, limits };
     const { tables, bank, block, sender, parameters } = context;
     if (parameters.noticeSeconds < NOTICE_SECONDS_MIN && !parameters.allowsShortNotice)
@@ -50,7 +50,6 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
           return "ok";
         }),
         dividend: decoded(context, "dividend", (input) => announce(context, input)),
-        coverDividend: decoded(context, "coverDividend", (input) => coverDividend(context, input)),
       },
       queries: {
         status: () => ({
@@ -85,4 +84,5 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
       },
     };
   });
+  return { ...handlers, changesIssuers: true };
 }

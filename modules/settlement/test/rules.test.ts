@@ -270,11 +270,8 @@ t.test("X119, X38, X69: collateral earns once, whatever its owner's limit, and m
     events.push(...eventsOf(result.moduleEvents));
     return result;
   };
-  const announce = (asset, payAsset, amount) =>
-    fixture.send(
-      "issuer",
-      slotsOf(settlement, "dividend", { asset, payAsset, amount, recordMs: fixture.timeMs + 2_000, isPartial: false }),
-    );
+  const announce = (asset, payAsset, amount, isPartial = false) =>
+    fixture.send("issuer", slotsOf(settlement, "dividend", { asset, payAsset, amount, recordMs: fixture.timeMs + 2_000, isPartial }));
   const opening = { type: "subaccountOpen", subaccount: 0 };
   fixture.must(["lender", supply(100_000)], ["alice", opening, post(5_000), borrow(3_000), protecting(1)], ["bob", opening, post(2_000)]);
   const funds = [DOLLARS, COIN].map((asset) => ({ type: "deposit", subaccount: 0, asset, grains: 10 ** 12 }));
@@ -294,6 +291,7 @@ t.test("X119, X38, X69: collateral earns once, whatever its owner's limit, and m
   t.match(events.at(-1), { name: "dividendEnded", paid: issued, returned: 0n });
   fixture.must(["venue", [registerAsset({ asset: 3, decimals: 0 }), admitAsset({ asset: 3, grainDigits: 0, unit: 1 })]]);
   t.equal(announce(DOLLARS, 3, BigInt(DOLLAR)), "holdersOmitted");
+  t.equal(announce(DOLLARS, 3, BigInt(DOLLAR), true), "cannotCapSupply", "X550: the fee asset's issuer pays its fees by issuing");
 });
 
 t.test("X51, X53, X118: random offers, trades and closings agree with the model, also after every snapshot", async (t) => {

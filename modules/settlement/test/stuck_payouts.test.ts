@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { slotsOf } from "../../../chaos/modules/slots.ts";
-import { deposit } from "../../../client/market_operations.ts";
-import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
+import { deposit, openSubaccount } from "../../../client/market_operations.ts";
+import { openAccount, pend, registerAsset, transfer } from "../../../client/operations.ts";
 import { accountAt } from "../../../ledger/modules/test_chain.ts";
 import { changesOf, LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 import { announcementOf, encodeKeys } from "../../../types/venue/announcement.ts";
@@ -63,31 +63,44 @@ t.test("X116: the largest offer can be declined", async (t) => {
   t.same(chain.tables.escrow.get({ asset: JUNK, account: account("bob") }), { amount: 2n ** 128n - 1n });
 });
 
-/** Of a dividend of 1 USD for each of 4,000 shares. The issuer then gives Dan so many more. */
-function openDiluted(shares, options) {
-  const fixture = openFixture({ hasTwin: true, ...options });
-  fixture.announce(4_000n);
-  fixture.must("issuer", transfer({ to: fixture.account("dan"), asset: ACME, amount: shares }));
-  fixture.chain.advance(NOTICE_MS);
-  fixture.payOut();
-  return fixture;
-}
+t.test("X550: new shares dilute no dividend, since none is issued until the record, which is on time", async (t) => {
+  for (const revision of [4, LATEST_REVISION]) {
+    const fixture = openFixture({ hasTwin: true, revision });
+    const { chain, account } = fixture;
+    const issue = () => chain.send("issuer", [transfer({ to: account("dan"), asset: ACME, amount: 996_000n })]);
+    fixture.announce(4_000n);
+    t.equal(issue(), revision === 4 ? "ok" : "insufficientFunds");
+    if (revision > 4) {
+      fixture.must("issuer", openSubaccount());
+      t.equal(chain.send("issuer", [deposit({ asset: ACME, grains: 1 })]), "fundsTooLow");
+      t.equal(fixture.offer("issuer", "dan", { giveAsset: ACME, giveAmount: 1n, wantAsset: USD, wantAmount: 1n }), "insufficientFunds");
+    }
+    chain.advance(NOTICE_MS);
+    fixture.must("ann", transfer({ to: account("dan"), asset: ACME, amount: 1_000n }));
+    t.equal(issue(), "ok", "the record ends the cap");
+    fixture.payOut();
+    t.same(gainsOf(fixture), revision === 4 ? [4n, 4n, 4n, 3_988n] : [1_000n, 1_000n, 1_000n, 1_000n]);
+  }
+});
 
-t.test("X550: new shares dilute no dividend, whose record waits until they are burnt or covered", async (t) => {
-  t.same(gainsOf(openDiluted(996_000n, { revision: 4 })), [4n, 4n, 4n, 3_988n], "at revision 4 the issuer's friend takes it");
-  const burnt = openDiluted(996_000n);
-  t.same([gainsOf(burnt), burnt.chain.queries.openDividends({ from: 0 }).dividends[0].isRecorded], [[0n, 0n, 0n, 0n], false]);
-  burnt.must("dan", transfer({ to: burnt.account("issuer"), asset: ACME, amount: 996_000n }));
-  burnt.chain.advance(1);
-  burnt.payOut();
-  t.same(gainsOf(burnt), [1_000n, 1_000n, 1_000n, 1_000n]);
+t.test("X550: no dividend is announced while the issuer has a pending transfer", async (t) => {
+  const { chain, account, must, announce } = openFixture();
+  must("issuer", pend({ to: account("dan"), asset: ACME, amount: 1n, timeToLiveMs: 1_000 }));
+  t.equal(announce(4_000n), "cannotCapSupply");
+  chain.advance(2_000);
+  t.equal(announce(4_000n), "ok");
+});
 
-  const covered = openDiluted(500n);
-  const cover = (amount, payAsset = USD) => covered.chain.as("issuer").coverDividend({ asset: ACME, payAsset, amount });
-  const before = covered.has("issuer", USD);
-  t.same([cover(500n, ACME), cover(499n), cover(0n), covered.events.at(-1).name], ["dividendNotFound", "ok", "ok", "dividendCovered"]);
-  t.equal(cover(301n), "ok", "one unit too few has not started the record");
-  covered.chain.advance(1);
-  covered.payOut();
-  t.same([gainsOf(covered), before - covered.has("issuer", USD), cover(1n)], [[1_000n, 1_000n, 1_000n, 1_500n], 500n, "dividendNotFound"]);
+t.test("X550: the cap passes to a new issuer, and ends with the record", async (t) => {
+  const { chain, account, announce } = Object.assign(openFixture({ earlier: [{ state: venueState, parameters: SIGNERS }] }), {
+    isModelled: false,
+  });
+  const issue = () => chain.send("ann", [transfer({ to: account("dan"), asset: ACME, amount: 5_000n })]);
+  chain.send("issuer", slotsOf(venue, "entrustAsset", { asset: ACME }));
+  announce(6_000n, { recordMs: chain.timeMs + 3 * NOTICE_MS });
+  chain.send("venue", slotsOf(venue, "announce", announcementOf(venue, "setIssuer", { asset: ACME, issuer: account("ann") })));
+  chain.advance(2 * NOTICE_MS);
+  t.equal(issue(), "insufficientFunds");
+  chain.advance(NOTICE_MS);
+  t.equal(issue(), "ok");
 });
