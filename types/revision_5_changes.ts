@@ -33,7 +33,7 @@ export const REVISION_5_CHANGES = {
   // Guards, bridges, settlement and custody.
   stopsOutlastHalts: {
     revision: 5,
-    modules: ["oracles", "margin", "guards"],
+    modules: ["oracles", "margin", "guards", "bridges"],
     without: "A halt of the chain uses up a hold of a feed, a freeze of profit and a pause, so they end before their remedy can run.",
   },
   pausesFreezeClaims: {

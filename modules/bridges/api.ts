@@ -32,7 +32,7 @@ const record = {
   headerMs: t.u64,
   headerHash: t.hash,
   isClosing: t.bool,
-  /** When it was frozen, and when the last pause began; 0: never. See `bridgeStateOf`. */
+  /** When it was frozen, and when the last pause began, plus the halts during it (X549); 0: never. See `bridgeStateOf`. */
   frozenMs: t.u64,
   pausedMs: t.u64,
   /** Our packets from `settled` up to `sent` wait in the outbox, and take so many `records`. `sentHead` is the hash over all of them. */

@@ -7,7 +7,7 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DAY_MS, idOf, openExampleVenue, slotsOf } from "../../../test/support/example_venue.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
-import { activeOf, signedPlanOf } from "../../margin/sim/fixture.ts";
+import { activeOf, IDLE_CHAIN, signedPlanOf } from "../../margin/sim/fixture.ts";
 import { venue as venueApi } from "../../venue/api.ts";
 import { bridges, NO_THAW } from "../api.ts";
 import { commands } from "../commands/index.ts";
@@ -77,9 +77,9 @@ t.test("BR8, BR34: from revision 5 a pause alone holds a forged claim through a 
 });
 
 t.test("BR8: a pause that has just ended does not keep the guardian from freezing a new claim", async (t) => {
-  const { home, peer, send } = openPair({ size: 1_000n });
+  const { home, peer, send } = openPair({ size: 1_000n, peer: { chain: IDLE_CHAIN } });
   peer.must(["guardian", op("pause")]);
-  for (const stepMs of [DAY_MS, 20_000, 20_000, 20_000, 20_000]) peer.run([], stepMs);
+  peer.run([], DAY_MS);
   t.equal(peer.send("guardian", op("pause")), "pausedRecently");
   home.reach(peer.timeMs);
   send(home, "alice", "bob", LOOT);
