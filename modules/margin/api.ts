@@ -217,7 +217,7 @@ export const margin = defineModule({
     /** The isolated product that an account last held during its offer, by the slot of its fund (X424). Other offers have no row. */
     offerProducts: { key: id, value: { fundSlot: t.u32, isSeries: t.bool }, depth: 9, ordered: true },
     /** Each payment that a fund has made, and the contract that it was made for (X283). */
-    repayments: { key: { ...id, grains: t.u64 }, value: { market: t.u32 }, depth: 18 },
+    repayments: { key: { ...id, grains: t.u64 }, value: { market: t.u32 }, depth: 18, ordered: true },
   },
   rows: {
     accounts: { deposit: true, max: 2 ** 20 },

@@ -18,6 +18,8 @@ export interface Repayment {
   /** The perpetual whose fund pays. */
   readonly market: MarketName;
   readonly payments: readonly { readonly owner: string; readonly subaccount: number; readonly amount: string }[];
+  /** Also pays accounts that were repaid another amount before. Default: such a row is refused. */
+  readonly allowRepaid?: boolean | undefined;
 }
 
 export interface RepaymentsClient {
@@ -40,13 +42,18 @@ export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
     losses: (query) => readLosses(context, query),
     repayable: (name) => fundOf(name).then(({ quote, repayable }) => formatGrains(quote, repayable)),
     async repay(request) {
-      checkKeys(request, ["market", "payments", ...SEND_KEYS], 'repay({ market: "BTC-PERP", payments: [{ owner, subaccount, amount }] })');
-      const { market: name, payments: given, ...how } = request;
+      checkKeys(
+        request,
+        ["market", "payments", "allowRepaid", ...SEND_KEYS],
+        'repay({ market: "BTC-PERP", payments: [{ owner, subaccount, amount }] })',
+      );
+      const { market: name, payments: given, allowRepaid, ...how } = request;
       if ((await context.version()) === 1) throw inputError("A repayment needs version 2 of margin. Bring the chain up to date first.");
       const { market, quote, symbol, repayable } = await fundOf(name);
       const payments = await paymentsOf(context, given, quote);
-      const open = await unpaidOf(context, payments);
-      if (open.size === 0) throw inputError("These payments were made already. To make one again on purpose, change its amount.");
+      const open = await unpaidOf(context, payments, { quote, allowRepaid });
+      if (open.size === 0)
+        throw inputError("These payments were made already. To make one again on purpose, change its amount and add --allow-repaid.");
       const grains = [...open].reduce((sum, payment) => sum + BigInt(payment.grains), 0n);
       const total = formatGrains(quote, grains);
       if (grains > repayable)
@@ -61,12 +68,25 @@ export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
   };
 }
 
-async function unpaidOf(context: MarginContext, payments: readonly Payment[]): Promise<ReadonlySet<Payment>> {
+async function unpaidOf(
+  context: MarginContext,
+  payments: readonly Payment[],
+  { quote, allowRepaid }: Pick<Repayment, "allowRepaid"> & { readonly quote: TradedAsset },
+): Promise<ReadonlySet<Payment>> {
   const unpaid = new Set(payments);
   if ((await context.version()) < 5) return unpaid;
+  const { repayments } = context.module;
+  const reading = { what: "Earlier repayments could not be read" };
   for (const payment of payments) {
-    const { value } = orThrow(await context.module.repayments.get(payment), { what: "Earlier repayments could not be read" });
-    if (value !== undefined) unpaid.delete(payment);
+    const { owner, subaccount } = payment;
+    const [earlier] = orThrow(await repayments.list({ prefix: { owner, subaccount }, count: 1 }), reading).value.entries;
+    if (earlier === undefined) continue;
+    if (orThrow(await repayments.get(payment), reading).value !== undefined) unpaid.delete(payment);
+    else if (allowRepaid !== true)
+      throw inputError(
+        `Subaccount ${subaccount} of ${owner} was repaid ${formatGrains(quote, earlier.key.grains)} before. Remove its row. ` +
+          "To pay the row on top of that, add --allow-repaid, or allowRepaid: true in the SDK.",
+      );
   }
   return unpaid;
 }

@@ -16,11 +16,15 @@ const height = integer(1, HEIGHT_MAX - 1);
 export const REPAYMENT_COMMANDS: CommandTable = {
   "perp contract repay": send({
     about: "pay the accounts of a file from a contract's insurance fund, or announce that",
-    input: { ...MARKET, "<file>": "CSV with the columns owner, subaccount and amount, as `perp losses --out` writes it" },
+    input: {
+      ...MARKET,
+      "<file>": "CSV with the columns owner, subaccount and amount, as `perp losses --out` writes it",
+      "--allow-repaid": "also pay accounts that were repaid another amount before",
+    },
     examples: ["perp contract repay BTC-PERP claims.csv --from 0"],
-    async run(client, { market, file }) {
+    async run(client, { market, file, allowRepaid }) {
       const payments = parseClaims(await readTextFile(file, "the file of claims", tableBytesMax()), file);
-      return client.repay({ market, payments, prove: false });
+      return client.repay({ market, payments, allowRepaid, prove: false });
     },
     text({ total, skipped, announcements }, { market }) {
       const what = `${total} from the fund of ${market}${skipped === 0 ? "" : ` (rows that were paid before: ${skipped})`}`;

@@ -1,6 +1,6 @@
 /** The manual's steps after a wrong index, on a real validator. The index is 20 % too low, which is not far enough to wait. */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import t from "tap";
 import { lending, oracles, testnetAccount } from "../../../client/index.ts";
 import { parseClaims } from "../commands/claims_file.ts";
@@ -67,6 +67,10 @@ t.test("X282, X283, X284: the claims are what a long and a debtor had, and the f
   t.same(equities, [6_000, 1_000]);
   const payments = parseClaims(readFileSync(file, "utf8"), file);
   await t.rejects(operator.margin.repay({ market, payments: payments.slice(1) }), /made already/);
-  const edited = await operator.margin.repay({ market, payments: [payments[0], { ...payments[1], amount: "5" }] });
+  const corrected = [payments[0], { ...payments[1], amount: "5" }];
+  await t.rejects(operator.margin.repay({ market, payments: corrected }), /was repaid [\d.]+ .*before.*--allow-repaid/);
+  const edited = await operator.margin.repay({ market, payments: corrected, allowRepaid: true });
   t.match({ ...edited, total: Number(edited.total) }, { total: 5, skipped: 1 }, "an edited file pays only its new row");
+  writeFileSync(file, `owner,subaccount,amount\n${payments[1].owner},${payments[1].subaccount},7\n`);
+  t.match(await venue.sealstone(`perp contract repay ${market} ${file} --allow-repaid --from 0 --text`), /repaid 7/);
 });
