@@ -42,6 +42,8 @@ export interface LedgerQueries {
   accountOfKey(key: AccountId): AccountId;
   /** L3: whether a transaction with this nonce could be accepted now. */
   isNonceFree(account: AccountId, nonce: number): boolean;
+  /** Whether a transaction of this account has ever used a nonce. */
+  hasSigned(account: AccountId): boolean;
   /** X59: the nodes that cover the entries of all heights so far, from the leaves up. Undefined: the chain keeps no history. */
   historyEdge(): readonly Uint8Array[] | undefined;
   /** FE2: the prices of the next block, and the use of the last. Undefined on a chain with fixed fees. */
@@ -89,6 +91,14 @@ export function createLedgerQueries(
     isNonceFree(account, nonce) {
       const { accounts, nonces } = current().state;
       return nonces.validate(accounts.senderOf(accounts.find(accountKey(account, feeAsset))), nonce) === "fresh";
+    },
+    hasSigned(account) {
+      const { nonces } = current().state;
+      const slot = nonces.find(accountKey(account, feeAsset));
+      if (slot === 0) return false;
+      // A deposit opens a window too.
+      const { base, used } = nonces.window(slot);
+      return base > 0 || used.length > 0;
     },
     historyEdge: () => current().state.history?.edge(),
     tariff: () => current().meter.reading,

@@ -29,7 +29,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // A wind-down closes positions, loans and vaults.
   "custody/commands/wind_down/holdings.ts": ["margin", "lending", "options"],
   // A program has no key to claim with.
-  "custody/commands/wind_down/key_claims.ts": ["programs"],
+  "custody/commands/wind_down/key_claims.ts": ["programs", "bridges"],
   // At revision 0 a dividend looks into the account of margin.
   "settlement/earlier/holders.ts": ["margin"],
   // The losses of a wrong index include collateral.

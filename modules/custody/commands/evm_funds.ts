@@ -16,7 +16,7 @@ import { AMOUNT_LIMIT, type EvmAddress } from "../wire/terms.ts";
 import { type SignedWithdrawal, typedDataOf } from "../wire/typed_data.ts";
 import { ownerCalls } from "./evm/calls.ts";
 import { advancePayment, returnPaymentOf } from "./evm/manual_payments.ts";
-import { movePaymentOf, moveWarningsOf, nextMoveStep, type OwnerStep } from "./evm/moving.ts";
+import { movePaymentOf, nextMoveStep, type OwnerStep } from "./evm/moving.ts";
 import { addressOfSigner, withEvmSigner } from "./evm/signer.ts";
 import { address, addresses, EVM_KEY, EVM_NODE, type EvmNodeChoice, failing, providerOf, signerOf, unitsOf } from "./evm_options.ts";
 
@@ -58,8 +58,7 @@ export const FUNDS_COMMANDS: CommandTable = {
       })(),
   }),
   "custody owner move": command({
-    about:
-      "show the next step of moving all funds to a successor, which opens without a pause or a rotation's hold; run it again after each",
+    about: "show the next step of moving all funds to a successor; run it again after each",
     input: {
       ...SUCCESSOR,
       "--movers <addresses>": { about: "only from the first contract: new cold keys that sign its last payment", parse: addresses },
@@ -71,7 +70,6 @@ export const FUNDS_COMMANDS: CommandTable = {
         const { evm, deployment, summary } = await openContract(input);
         const { owner } = await readContract(evm, { ...deployment, contract: input.successor }).summary();
         if (owner !== summary.owner) warn(`Warning: the successor has another owner, ${owner}. Make sure that it can sign on this chain.`);
-        for (const line of moveWarningsOf(summary)) warn(line);
         printStep(input, await nextMoveStep(evm, { ...input, ...deployment }));
       })(),
   }),

@@ -175,6 +175,24 @@ t.test(
   },
 );
 
+t.test("CU115: a move keeps payments stopped, after a pause and after a rotation", { skip }, async (t) => {
+  for (const stop of [ownerCalls.pause(), ownerCalls.rotate([TO])]) {
+    const old = await funded();
+    const next = await deploy(anvil, { predecessor: old });
+    async function step() {
+      const { calls } = await nextMoveStep(old.evm, { ...old.deployment, successor: next.contract });
+      for (const { to, data } of calls) t.equal(await old.send(old.owner, data, to), "ok");
+      return calls.map(({ to }) => to);
+    }
+    t.same(await step(), [old.contract]);
+    await old.advance(EXIT_DELAY_MS);
+    await own(old, stop);
+    t.same([await step(), await step()], [[next.contract, old.contract], [next.contract]]);
+    t.hasStrict(await next.reader.summary(), { phase: "open", isPaused: true });
+    t.same([await own(next, ownerCalls.resume()), await step()], ["ok", []]);
+  }
+});
+
 t.test("CU67: a forged payment with the id of a move opens no successor", { skip }, async (t) => {
   const old = await deploy(anvil, { version: 1 });
   await old.deposit(ACCOUNT, 600n * USD);

@@ -5,7 +5,6 @@ import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { custody } from "../api.ts";
 import { ask } from "../client/contract.ts";
 import { ownerCalls, payCall } from "../commands/evm/calls.ts";
-import { moveWarningsOf } from "../commands/evm/moving.ts";
 import { idOf } from "../sim/chain.ts";
 import { VENUE } from "../sim/fixture.ts";
 import { openOf, stateOf } from "../sim/reads.ts";
@@ -81,7 +80,7 @@ for (const version of [1, 2])
     t.equal(await venue.send(venue.customer, payCall(idOf("forged"))), "IsPaused");
   });
 
-t.test("CU111, CU115: a deficit that both chains show pauses, and a node's word or an old state does not", { skip }, async (t) => {
+t.test("CU111: a deficit that both chains show pauses, and a node's word or an old state does not", { skip }, async (t) => {
   const venue = await openVenue(anvil, { witnessCount: 1 });
   await forge(venue, 30n * USD);
   await venue.advance(DELAY_MS);
@@ -101,13 +100,10 @@ t.test("CU111, CU115: a deficit that both chains show pauses, and a node's word 
   t.equal(await isPaused(venue), false);
   await audit();
   t.same([await isPaused(venue), venue.lines.at(-1)], [true, "sent a pause: the module has a proven deficit of 30 USD"]);
-  t.match(moveWarningsOf(await venue.reader.summary()), [/a move drops that pause/], "CU115");
   await venue.cover(30n * USD);
   for (const call of [ownerCalls.renewWatcher(venue.watcher), ownerCalls.resume()]) await venue.send(venue.owner, call);
   await audit();
   t.equal(await isPaused(venue), false, "a cover counts before the witnesses have reported it");
-  await venue.send(venue.owner, ownerCalls.rotate([venue.witnesses[0].address]));
-  t.match(moveWarningsOf(await venue.reader.summary()), [/a move drops that hold/], "CU115");
 });
 
 t.test("CU111: the repair of a reorganisation pauses nothing, unless money is about to leave", { skip }, async (t) => {

@@ -3,21 +3,29 @@
 import t from "tap";
 import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { accountFromSeed } from "../../../client/keys.ts";
+import { deposit } from "../../../client/market_operations.ts";
+import { openAccount, transfer } from "../../../client/operations.ts";
+import { isEd25519PublicKey } from "../../../crypto/ed25519_noble.ts";
+import { fromHex } from "../../../types/bytes.ts";
 import { rekey } from "../../../types/modules/rekey.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { remoteAccountOf } from "../../bridges/crypto/packets.ts";
+import { BRIDGE, openPair } from "../../bridges/test/fixture.ts";
 import { LendingFixture, op as lendingOp, supply } from "../../lending/sim/fixture.ts";
 import { BTC, COIN, DOLLAR, idOf, MarginFixture, order, USD } from "../../margin/sim/fixture.ts";
 import { NEAR_MS, OptionsFixture, optionsOp } from "../../options/test/options_fixture.ts";
 import { programs } from "../../programs/api.ts";
 import { rent } from "../../rent/api.ts";
+import * as settlement from "../../settlement/test/fixture.ts";
 import * as shards from "../../shards/test/fixture.ts";
 import { custody } from "../api.ts";
 import { claimsOf, formatWindDown, parseWindDown, windDownOf } from "../client/claims.ts";
 import { Amounts, sumOf } from "../commands/wind_down/amounts.ts";
 import { computeClaims, withdrawalsIn } from "../commands/wind_down/claims.ts";
 import { holdingsOf } from "../commands/wind_down/holdings.ts";
+import { signingKeysOf } from "../commands/wind_down/key_claims.ts";
 import { RENT } from "../sim/chain.ts";
 import { addressNamed, CustodyFixture } from "../sim/fixture.ts";
 import { addressBytesOf } from "../wire/terms.ts";
@@ -222,3 +230,32 @@ t.test(
     );
   },
 );
+
+t.test("CU140: on a chain with a bridge only an id that has signed is a key, so no remote account is", async (t) => {
+  const { home } = openPair();
+  const looksLikeKey = (id) => isEd25519PublicKey(fromHex(id));
+  const names = Array.from({ length: 200 }, (_, at) => `sender ${at}`);
+  const remote = names.map((name) => remoteAccountOf(BRIDGE, idOf(name))).find(looksLikeKey);
+  const signer = names.find((name) => looksLikeKey(idOf(name)));
+  const opening = [remote, idOf(signer)].flatMap((to) => [
+    openAccount({ account: to, asset: USD }),
+    transfer({ to, asset: USD, amount: 10n * ONE }),
+  ]);
+  home.must(["issuer", opening], [signer, [transfer({ to: remote, asset: USD, amount: 1n })]]);
+  t.same([remote, idOf(signer)].map(signingKeysOf(home.ledger)), [undefined, idOf(signer)]);
+});
+
+t.test("CU71: a dividend counts for its holders, before its record and in each block of its payout", async (t) => {
+  const { ACME, NOTICE_MS, PEOPLE, USD: CASH } = settlement;
+  const { chain, account, must, announce, offer } = settlement.openFixture({ limits: { holdingsMax: 1, slotsMax: 1, accountsMax: 2 } });
+  for (const name of ["ann", "bob"]) must(name, deposit({ asset: ACME, grains: 400 }));
+  offer("cat", "dan", { giveAsset: ACME, giveAmount: 300n, wantAsset: CASH, wantAmount: 1n }, 2 * NOTICE_MS);
+  const dollars = () => [...PEOPLE, "issuer"].map((name) => holdingsOf(chain.ledger, CASH).get(account(name)) ?? 0n);
+  const due = dollars().map((before, at) => before + (at < PEOPLE.length ? 1_000n : 1n));
+  t.equal(announce(4_001n), "ok");
+  t.same(dollars(), due);
+  chain.advance(NOTICE_MS);
+  must("bob", deposit({ asset: ACME, grains: 100 }));
+  must("dan", transfer({ to: account("ann"), asset: ACME, amount: 500n }));
+  for (; chain.tables.payouts.count > 0; chain.advance(1)) t.same(dollars().slice(0, -1), due.slice(0, -1));
+});

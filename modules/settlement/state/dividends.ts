@@ -11,7 +11,7 @@ import { type Context, count, DAY_MS, totalsOf } from "./context.ts";
 import { beginCount, isReserved, NOBODY, omitsHolders } from "./holders.ts";
 import { owe, payOrOwe, tryPay } from "./payments.ts";
 
-type Dividend = ValuesOf<typeof settlement.tables.dividends.value>;
+export type Dividend = ValuesOf<typeof settlement.tables.dividends.value>;
 type Payout = { -readonly [K in keyof Dividend]: Dividend[K] };
 
 export function announce(context: Context, input: ValuesOf<typeof settlement.operations.dividend>) {
@@ -188,5 +188,5 @@ function finish(context: Context, asset: number, { payAsset, amount, left, omitt
 }
 
 /** The smallest units in a scaled base unit, and the scaled base units in a unit, of an admitted asset. */
-const grainOf = ({ markets }: Context, asset: number): bigint => 10n ** BigInt((markets.asset(asset) as MarketAsset).grainDigits);
+export const grainOf = ({ markets }: Context, asset: number): bigint => 10n ** BigInt((markets.asset(asset) as MarketAsset).grainDigits);
 const unitOf = ({ markets }: Context, asset: number): bigint => BigInt((markets.asset(asset) as MarketAsset).unit);

@@ -2,9 +2,11 @@
 
 import { type Funds, rowsOf } from "../../../ledger/modules/funds.ts";
 import type { Context } from "./context.ts";
+import { unpaidOf } from "./unpaid.ts";
 
-export const fundsOf = ({ tables }: Context): Funds => ({
+export const fundsOf = (context: Context): Funds => ({
   *liabilities() {
+    const { tables } = context;
     for (const { giveAsset, giveAmount, deposit, maker: owner } of rowsOf(tables.offers))
       yield* [
         { asset: giveAsset, amount: giveAmount, owner },
@@ -15,6 +17,6 @@ export const fundsOf = ({ tables }: Context): Funds => ({
         { asset, amount, owner },
         { amount: deposit, owner },
       ];
-    for (const { payAsset, left } of rowsOf(tables.dividends)) yield { asset: payAsset, amount: left };
+    for (const dividend of rowsOf(tables.dividends)) yield* unpaidOf(context, dividend);
   },
 });

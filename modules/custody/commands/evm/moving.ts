@@ -28,9 +28,21 @@ const AFTER_DELAY = "Run this command again after the delay, and within seven da
 
 /** Throws EvmError. */
 export async function nextMoveStep(evm: EvmProvider, move: Move): Promise<OwnerStep> {
+  const { old, successor } = await readBoth(evm, move);
+  const isTakenOver = successor.phase !== "unopened";
+  const { calls, next } = isTakenOver ? { calls: [], next: `The successor has taken over. ${PLAN}` } : await stepOf(evm, move, old);
+  // CU115: the successor would open with neither the pause nor the hold.
+  const pauses = !isTakenOver && !successor.isPaused && (old.isPaused || old.heldUntilMs !== undefined);
+  if (!pauses && !successor.isPaused) return { calls, next };
+  const notBefore = old.heldUntilMs === undefined ? "" : `, and not before ${new Date(old.heldUntilMs).toISOString()}`;
+  return {
+    calls: pauses ? [{ to: move.successor, data: ownerCalls.pause() }, ...calls] : calls,
+    next: `${next} The successor stays paused until you send it \`owner resume\`. Do so once it lists no stolen key${notBefore}.`,
+  };
+}
+
+async function stepOf(evm: EvmProvider, move: Move, old: ContractSummary): Promise<OwnerStep> {
   const { contract, successor } = move;
-  const { old, isTakenOver } = await readBoth(evm, move);
-  if (isTakenOver) return { calls: [], next: `The successor has taken over. ${PLAN}` };
   const entry = await findMoveEntry(evm, move, old);
   if (entry !== undefined) {
     const pause = old.version === 1 && !old.isPaused ? [{ to: contract, data: ownerCalls.pause() }] : [];
@@ -43,17 +55,6 @@ export async function nextMoveStep(evm: EvmProvider, move: Move): Promise<OwnerS
     return { calls: [{ to: contract, data: ownerCalls.proposeMove(successor) }], next: AFTER_DELAY };
   if (old.timeMs < exitAtMs) return waitUntil(exitAtMs);
   return { calls: [{ to: contract, data: ownerCalls.move() }], next: "Then run this command again." };
-}
-
-/** CU115: what protects the old contract now, and will not protect its successor. */
-export function moveWarningsOf({ isPaused, heldUntilMs, depositMin }: ContractSummary): readonly string[] {
-  const check = "Before the takeover, make sure that the successor lists no stolen key, or send `owner pause` to it.";
-  return [
-    // The first contract's own move ends with a pause.
-    isPaused && depositMin !== UNLIMITED && `Warning: the contract is paused, but a move drops that pause. ${check}`,
-    heldUntilMs !== undefined &&
-      `Warning: since a rotation nothing is paid before ${new Date(heldUntilMs).toISOString()}, but a move drops that hold. ${check}`,
-  ].filter((each) => typeof each === "string");
 }
 
 /** CU67: the payment that moves the first contract's funds. Its default amount is the whole balance. Throws EvmError. */
@@ -69,9 +70,9 @@ export async function movePaymentOf(evm: EvmProvider, move: Move, amount?: bigin
 
 async function readBoth(evm: EvmProvider, move: Move) {
   const old = await readContract(evm, move).summary();
-  const { predecessor, phase } = await readContract(evm, { evmChainId: move.evmChainId, contract: move.successor }).summary();
-  if (predecessor !== move.contract) throw new EvmError("badInput", `${REFUSALS.BadSuccessor} Deploy it with --predecessor.`);
-  return { old, isTakenOver: phase !== "unopened" };
+  const successor = await readContract(evm, { evmChainId: move.evmChainId, contract: move.successor }).summary();
+  if (successor.predecessor !== move.contract) throw new EvmError("badInput", `${REFUSALS.BadSuccessor} Deploy it with --predecessor.`);
+  return { old, successor };
 }
 
 async function findMoveEntry(evm: EvmProvider, move: Move, old: ContractSummary): Promise<number | undefined> {

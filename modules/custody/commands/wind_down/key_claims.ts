@@ -4,6 +4,7 @@ import { isEd25519PublicKey } from "../../../../crypto/ed25519_noble.ts";
 import { fromHex } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { rekey } from "../../../../types/modules/rekey.ts";
+import { bridges } from "../../../bridges/api.ts";
 import { programs } from "../../../programs/api.ts";
 import { isDeployed } from "../../client/claims.ts";
 import { ask, type EvmProvider } from "../../client/contract.ts";
@@ -18,7 +19,10 @@ import { type ReadLedger, rowsIn } from "./tables.ts";
 export function signingKeysOf(ledger: ReadLedger): (account: AccountId) => AccountId | undefined {
   const changed = new Map(rowsIn(ledger, rekey, "accounts").map(({ account, key }) => [account, key]));
   const ofPrograms = new Set(rowsIn(ledger, programs, "instances").map(({ program }) => program));
+  // The id of a remote account (BR9) is a hash that can look like a key, and no table lists them.
+  const hasRemoteAccounts = rowsIn(ledger, bridges, "bridges").length > 0;
   return (account) => {
+    if (hasRemoteAccounts && !ledger.query("hasSigned", account)) return undefined;
     const key = changed.get(account) ?? account;
     return isReserved(account) || ofPrograms.has(account) || !isEd25519PublicKey(fromHex(key)) ? undefined : key;
   };
