@@ -298,23 +298,6 @@ t.test("BR8: the guardian pauses a bridge for a day, once a week", async (t) => 
   t.equal(home.send("venue", op("pause")), "ok");
 });
 
-t.test("BR8, X549: a halt does not use up a pause, and a plan from before the halt still thaws it", async (t) => {
-  const { home, peer } = openPair();
-  home.must(["guardian", op("pause")]);
-  const { stoppedMs, received, receivedHead, acknowledged } = home.record;
-  home.run([], PAUSE_MS + 3_600_000);
-  for (let blocks = 0; blocks < 4; blocks++) home.run([], 20_000);
-  t.same([home.record.state, home.record.stoppedMs - stoppedMs], ["paused", PAUSE_MS + 3_600_000]);
-  peer.reach(home.timeMs);
-  const thaw = { ...PARAMETERS, ...peer.checkpoint, received, receivedHead, acknowledged, thaw: BRIDGE, stoppedMs };
-  const upgrade = (changes) => home.upgrade(plannedModuleOf(bridges, { ...thaw, ...changes }));
-  t.throws(() => upgrade({ stoppedMs: stoppedMs - PAUSE_EVERY_MS }), /its stoppedMs is/, "an earlier pause");
-  upgrade();
-  t.equal(home.record.state, "unproven");
-  home.must(["guardian", op("pause")]);
-  t.throws(() => upgrade(), /its stoppedMs is/, "a repeated thaw");
-});
-
 t.test("BR34: a fork costs the bucket; a plan voids its claims and lets the true packets run, once", async (t) => {
   const { home, peer, send, settle } = openPair({ size: 1_000n });
   for (let count = 0; count < 5; count++) send(home, "alice", "bob", 1_000n);

@@ -13,7 +13,8 @@ import { bridges, NO_THAW } from "../api.ts";
 import { commands } from "../commands/index.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
-import { BRIDGE, bls, Chain, COIN, op, openPair, relay, VOUCHER } from "./fixture.ts";
+import { PAUSE_EVERY_MS, PAUSE_MS } from "../wire/terms.ts";
+import { BRIDGE, bls, Chain, COIN, op, openPair, PARAMETERS, relay, VOUCHER } from "./fixture.ts";
 
 t.setTimeout(120_000);
 
@@ -74,6 +75,23 @@ t.test("BR8, BR34: from revision 5 a pause alone holds a forged claim through a 
     pass(40);
     t.same([claims(), venue.available("thief", VOUCHER), venue.query("bridges", "status").bridges[0].state], [[], 0n, "unproven"]);
   }
+});
+
+t.test("BR8, X549: a halt does not use up a pause, and a plan from before the halt still thaws it", async (t) => {
+  const { home, peer } = openPair();
+  home.must(["guardian", op("pause")]);
+  const { stoppedMs, received, receivedHead, acknowledged } = home.record;
+  home.run([], PAUSE_MS + 3_600_000);
+  for (let blocks = 0; blocks < 4; blocks++) home.run([], 20_000);
+  t.same([home.record.state, home.record.stoppedMs - stoppedMs], ["paused", PAUSE_MS + 3_600_000]);
+  peer.reach(home.timeMs);
+  const thaw = { ...PARAMETERS, ...peer.checkpoint, received, receivedHead, acknowledged, thaw: BRIDGE, stoppedMs };
+  const upgrade = (changes) => home.upgrade(plannedModuleOf(bridges, { ...thaw, ...changes }));
+  t.throws(() => upgrade({ stoppedMs: stoppedMs - PAUSE_EVERY_MS }), /its stoppedMs is/, "an earlier pause");
+  upgrade();
+  t.equal(home.record.state, "unproven");
+  home.must(["guardian", op("pause")]);
+  t.throws(() => upgrade(), /its stoppedMs is/, "a repeated thaw");
 });
 
 t.test("BR8: a pause that has just ended does not keep the guardian from freezing a new claim", async (t) => {
