@@ -99,7 +99,9 @@ const withoutUnusedSchemas = {
 const withoutUnusedFiles = {
   name: "without-unused-files",
   transform: (_code, id) =>
-    /\/(client\/bundle_answers|types\/(rpc\/bundles|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers)\.ts$/.test(id) ? { moduleSideEffects: false } : undefined,
+    /\/(client\/bundle_answers|types\/(rpc\/bundles|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers)\.ts$/.test(id)
+      ? { moduleSideEffects: false }
+      : undefined,
 };
 
 /** The page has its own words for the errors of margin and the markets (LG14), and sends no operation of the other three modules. A
@@ -179,7 +181,8 @@ const withoutUnusedMethods = {
       return code
         .replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "")
         .replace(/^ {6}(async )?retire\b.*\n( {7}.*\n)+ {6}\},\n/m, "");
-    if (id.endsWith("/client/rpc.ts")) return code.replace(/^ {4}(forecast|submitBundle|bundle|builder): .*\n(( {6}.*\n)+ {4}\},\n)?/gm, "");
+    if (id.endsWith("/client/rpc.ts"))
+      return code.replace(/^ {4}(forecast|submitBundle|bundle|builder): .*\n(( {6}.*\n)+ {4}\},\n)?/gm, "");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
     return code
       .replace(/^ {4}(pay|balance|deposits|cold|revive|barrier|watch|faucet): .*\n|^ {2}const barrier = .*\n/gm, "")
@@ -254,7 +257,12 @@ export const settingsOf = ({ folder, plugins }) => ({
         chunkFileNames: (chunk) => `assets/${isLazy(chunk) ? "lazy-" : ""}[name]-[hash].js`,
         codeSplitting: {
           includeDependenciesRecursively: false,
-          groups: [{ name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] }, TRADING_TERMS, TRADING_PARTS, TABLE_PROOFS],
+          groups: [
+            { name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] },
+            TRADING_TERMS,
+            TRADING_PARTS,
+            TABLE_PROOFS,
+          ],
         },
       },
       treeshake: { propertyReadSideEffects: false, manualPureFunctions: ["defineCodec", "eitherCodec", "ssz", "defineRoute"] },
