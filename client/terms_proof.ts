@@ -1,4 +1,4 @@
-/** CL60: reads the assets and markets out of the tables that a state root commits to. The layouts follow the modules' rules, and are
+/** CL60: reads assets, markets and marks out of the tables that a state root commits to. The layouts follow the modules' rules, and are
  *  implemented here independently, so that no client has to load their declarations. */
 
 import "./codecs.ts";
@@ -8,7 +8,7 @@ import { SYMBOL_LENGTH_MAX } from "../types/assets/symbols.ts";
 import { bytesEqual, fromHex } from "../types/bytes.ts";
 import type { StateRoot } from "../types/ids.ts";
 import { CONTAINER_DEPTH, MARKET_FIELDS, STATE_FIELDS } from "../types/markets/market_proof.ts";
-import { TERMS_TABLES, type termsProofRoute } from "../types/markets/terms_proof.ts";
+import { MARKS_TABLES, type marksProofRoute, TERMS_TABLES, type termsProofRoute } from "../types/markets/terms_proof.ts";
 import { ENTRY_STATUS } from "../types/modules/table_layout.ts";
 import { META_FIELD, MODULE_LEAVES, MODULES_DEPTH, type WholeTable } from "../types/modules/table_proof.ts";
 import type { ResponseOf } from "../types/rpc/route.ts";
@@ -95,26 +95,60 @@ export function provenCatalogOf(
   return catalogOfTerms({ feeAsset, assets }, { markets: listed, traded: rowsOf(proof.traded, TRADED) });
 }
 
-function leadsTo({ assets, traded, markets, declared }: TermsProof, root: Uint8Array): boolean {
-  function isAt(node: Uint8Array | undefined, { siblings }: WholeTable, { index, levels }: Position): boolean {
-    if (node === undefined || siblings.length !== levels || siblings.some(({ length }) => length !== ZERO.length)) return false;
-    const top = siblings.reduce((own, sibling, level) => ((index >>> level) & 1 ? hashPair(sibling, own) : hashPair(own, sibling)), node);
-    return bytesEqual(top, root);
-  }
-  const isFixed = (table: WholeTable, position: Position): boolean => isAt(rootOf(table.records, FIXED_DEPTH), table, position);
-  const inMarkets = (field: number): Position => below(fieldOf(STATE_FIELDS.markets), field, CONTAINER_DEPTH);
-  const isDeclared = (table: WholeTable, { module, number, depth }: Readonly<Record<"module" | "number" | "depth", number>>): boolean => {
-    const leaf = below(MODULES, module, MODULES_DEPTH);
-    if (table.records.length === 0) return isAt(ZERO, table, leaf);
-    return isAt(rootOf(table.records, depth), table, below(leaf, MODULE_LEAVES.tables + number, Math.log2(MODULE_LEAVES.count)));
+/** CL61: by market, with marks in ticks. */
+export interface ProvenMarks {
+  readonly perpetuals: ReadonlyMap<unknown, { readonly mark: number; readonly initialPpm: number; readonly fundingSum: bigint }>;
+  readonly series: ReadonlyMap<unknown, { readonly mark: number }>;
+}
+
+/** Undefined: the proof does not lead to this root. */
+export function provenMarksOf(proof: ResponseOf<typeof marksProofRoute>, root: StateRoot): ProvenMarks | undefined {
+  if (!areDeclared(proof, MARKS_TABLES, fromHex(root))) return undefined;
+  const rates = entriesOf(proof.contracts, { ...ENTRY, initialPpm: [48, t.u32] } as const);
+  const marks = entriesOf(proof.marks, { ...ENTRY, mark: [16, t.u32], fundingSum: [20, t.u128] } as const);
+  return {
+    perpetuals: new Map([...marks].map(([market, row]) => [market, { ...row, initialPpm: rates.get(market)?.initialPpm ?? 0 }])),
+    series: entriesOf(proof.series, { ...ENTRY, mark: [32, t.u32] } as const),
   };
-  const names = Object.keys(TERMS_TABLES) as (keyof typeof TERMS_TABLES)[];
-  return (
-    isFixed(assets, fieldOf(STATE_FIELDS.assets)) &&
-    isFixed(traded, inMarkets(MARKET_FIELDS.assets)) &&
-    isFixed(markets, inMarkets(MARKET_FIELDS.markets)) &&
-    (declared === undefined || names.every((name) => isDeclared(declared[name], TERMS_TABLES[name])))
-  );
+}
+
+/** SH2. Undefined: the proof does not lead to this root, or lacks the market. */
+export function provenShardOf(
+  proof: TermsProof,
+  { root, market }: { readonly root: StateRoot; readonly market: number },
+): number | undefined {
+  if (!isFixed(proof.markets, inMarkets(MARKET_FIELDS.markets), fromHex(root))) return undefined;
+  return rowsOf(proof.markets, { shard: [112, t.u32] } as const)[market - 1]?.shard;
+}
+
+const leadsTo = ({ assets, traded, markets, declared }: TermsProof, root: Uint8Array): boolean =>
+  isFixed(assets, fieldOf(STATE_FIELDS.assets), root) &&
+  isFixed(traded, inMarkets(MARKET_FIELDS.assets), root) &&
+  isFixed(markets, inMarkets(MARKET_FIELDS.markets), root) &&
+  (declared === undefined || areDeclared(declared, TERMS_TABLES, root));
+
+const inMarkets = (field: number): Position => below(fieldOf(STATE_FIELDS.markets), field, CONTAINER_DEPTH);
+
+const isFixed = (table: WholeTable, position: Position, root: Uint8Array): boolean =>
+  isAt(rootOf(table.records, FIXED_DEPTH), table, position, root);
+
+function areDeclared<Name extends string>(
+  tables: Readonly<Record<NoInfer<Name>, WholeTable>>,
+  places: Readonly<Record<Name, Readonly<Record<"module" | "number" | "depth", number>>>>,
+  root: Uint8Array,
+): boolean {
+  return (Object.keys(places) as Name[]).every((name) => {
+    const [table, { module, number, depth }] = [tables[name], places[name]];
+    const leaf = below(MODULES, module, MODULES_DEPTH);
+    if (table.records.length === 0) return isAt(ZERO, table, leaf, root);
+    return isAt(rootOf(table.records, depth), table, below(leaf, MODULE_LEAVES.tables + number, Math.log2(MODULE_LEAVES.count)), root);
+  });
+}
+
+function isAt(node: Uint8Array | undefined, { siblings }: WholeTable, { index, levels }: Position, root: Uint8Array): boolean {
+  if (node === undefined || siblings.length !== levels || siblings.some(({ length }) => length !== ZERO.length)) return false;
+  const top = siblings.reduce((own, sibling, level) => ((index >>> level) & 1 ? hashPair(sibling, own) : hashPair(own, sibling)), node);
+  return bytesEqual(top, root);
 }
 
 /** L9: the root of an SSZ list of at most 2^depth records. Undefined if the bytes are no such list. */

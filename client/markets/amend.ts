@@ -1,20 +1,17 @@
 /** X16: amending cancels an order and places it again under its id, in one transaction. X238: a smaller size alone only reduces it.
  *  Both fail if the order has traded meanwhile. */
 
-import { type OpenOrder, ORDER_ID_MAX, type OrderFlags, type SubaccountId } from "../../types/markets/markets.ts";
+import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
 import { subaccountRoute } from "../../types/markets/routes.ts";
 import { formatPrice, formatSize, parsePrice, parseSize } from "../catalog.ts";
-import { isNotFound } from "../http.ts";
 import { cancelOrder } from "../market_operations.ts";
-import { verifyOpenOrder } from "../market_proof.ts";
 import { asInput } from "../modules/assets.ts";
 import { checkKeys, inputError } from "../modules/errors.ts";
-import { fail, withAdvice } from "../modules/failures.ts";
 import type { OperationOptions } from "../modules/interface.ts";
-import { rememberingBls } from "../runtime_bls.ts";
 import { decimalOf, type MarketsContext, type OfSubaccount, orUndefined, SEND_KEYS } from "./context.ts";
 import { featuresOf } from "./features.ts";
-import { notSent, type OrderResult, orderIdOf, outcomeOf, placeDecimalOrder } from "./orders.ts";
+import { type OrderResult, orderIdOf, outcomeOf, placeDecimalOrder } from "./orders.ts";
+import { orderNotFound, provenOrder } from "./proven_order.ts";
 import { isReduction } from "./reduction.ts";
 
 /** Give `price`, `size` or both. The order keeps its side, its expiry, post-only and reduce-only. From revision 1 on, a smaller size at
@@ -53,14 +50,14 @@ export async function amendedOf(context: MarketsContext, request: Amendment) {
   const { owner, number } = await context.tradedFor(request);
   const held = await context.client.read(async (rpc) => orUndefined(await rpc.call(subaccountRoute, { id: owner, number })));
   const old = held?.orders.find((each) => each.id === id);
-  if (old === undefined) throw notFound(id);
+  if (old === undefined) throw orderNotFound(id);
   const market = await context.market(old.market);
   const terms = { price: price ?? formatPrice(market, old.price), size: size ?? formatSize(market, old.size), tillMs: old.tillMs };
   const ticks = asInput(() => parsePrice(market, decimalOf(terms.price, "price")));
   const lots = asInput(() => parseSize(market, decimalOf(terms.size, "size")));
   const isInPlace = isReduction(old, { ...old, price: ticks, size: lots }) && (await featuresOf(context)).shrinking;
   // CL60: the cancel names the market and the open size. All else that the replacement takes over needs a proof.
-  if (context.client.provesTerms && (!isInPlace || price !== undefined)) await requireProven(context, { owner, number, id }, old);
+  if (context.client.provesTerms && (!isInPlace || price !== undefined)) await provenOrder(context.client, { owner, number, id }, old);
   if (!isInPlace && id >= ORDER_ID_MAX) throw inputError("The order of a trigger can only be reduced. Cancel it, and place a new order.");
   return {
     market,
@@ -70,29 +67,4 @@ export async function amendedOf(context: MarketsContext, request: Amendment) {
     how,
     order: { ...how, ...terms, subaccount, id, market: old.market, mode: old.isPostOnly === true ? "postOnly" : "limit" } as const,
   };
-}
-
-const notFound = (id: number) => notSent("orderNotFound", `The subaccount has no open order ${id}. It may have been filled or cancelled.`);
-
-type Kept = Pick<OpenOrder, "side" | "price" | "tillMs"> & { readonly [Flag in keyof OrderFlags]?: boolean | undefined };
-
-const keptOf = ({ side, price, tillMs, isPostOnly = false, isReduceOnly = false }: Kept): string =>
-  [side, price, tillMs, isPostOnly, isReduceOnly].join();
-
-/** Waits for a certified state that has the order as it was reported. Throws ClientError. */
-async function requireProven({ client }: MarketsContext, name: SubaccountId & { readonly id: number }, reported: Kept): Promise<void> {
-  const isOpen = await client.read<boolean>(async (rpc, _, light, minHeight) => {
-    const shown = await rpc.orderProof(name);
-    if (!shown.ok && isNotFound(shown)) return { ok: true, value: false };
-    if (!shown.ok) return shown.failure.type === "refused" && shown.failure.code === "busy" ? fail("notCertified") : shown;
-    const state = await light.verifyStateRoot(shown.value);
-    const validators = state.ok ? await light.trustOf(shown.value) : state;
-    if (!validators.ok) return withAdvice(validators);
-    const proven = verifyOpenOrder(name, shown.value, { ...validators.trust, bls: rememberingBls(validators.trust.bls) });
-    if (!proven.ok) return fail("wrongRoot");
-    if (proven.header.executedHeight < minHeight) return fail("behind");
-    if (keptOf(proven.value) === keptOf(reported)) return { ok: true, value: true };
-    return fail("notCertified", `The node reports other terms for order ${name.id} than it proves. Try again, or use another node.`);
-  });
-  if (!isOpen) throw notFound(name.id);
 }

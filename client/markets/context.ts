@@ -187,8 +187,7 @@ export class MarketsContext {
     const { markets } = await this.lookUp((catalog) => catalog);
     const found = await this.market(name);
     if (markets.some(({ market, symbol }) => market === found.market && symbol === found.symbol)) return found;
-    const advice = `The node has only now listed ${found.symbol}, so it may know the market of this order. Nothing was sent. Make the call again.`;
-    throw new ClientError(advice, { type: "notSent", reason: "behind", advice });
+    throw listedLate(found);
   }
 
   /** Reads the catalog again if the chain has a new market, whichever market the caller means. */
@@ -250,6 +249,12 @@ export class MarketsContext {
       throw error;
     }
   }
+}
+
+/** CL47: for an encrypted order whose market was found only by a second read of the catalog. */
+export function listedLate({ symbol }: MarketInfo): ClientError {
+  const advice = `The node has only now listed ${symbol}, so it may know the market of this order. Nothing was sent. Make the call again.`;
+  return new ClientError(advice, { type: "notSent", reason: "behind", advice });
 }
 
 export function requireVersion2({ version = 1 }: Catalog, what: string): void {

@@ -31,6 +31,7 @@ import {
 import { depositOf, type Funding, notSent, planFunding, requireFunds, unitsOf } from "./funding.ts";
 import { followOutcome, outcomeOf, type UnindexedOrder } from "./outcome.ts";
 import { PendingOrders } from "./pending_orders.ts";
+import { requireShard } from "./proven_shard.ts";
 import { awaitTransfers } from "./retry.ts";
 import type { OrderView } from "./views.ts";
 
@@ -126,7 +127,7 @@ export async function placeDecimalOrder(
       // CL47: reading one balance would show the side of an encrypted order.
       const isChecked = hold.deposited > 0 && (available !== undefined || options.sealed === false);
       const isCold = isChecked && (await requireFunds(context, asset, { needed: unitsOf(asset, hold.deposited), available, promised }));
-      if (earlier.length > 0) await awaitTransfers(sendAndProveRace(context, earlier, { ...beforehand(options), isRepeated: () => true }));
+      if (earlier.length > 0) await transferFirst(context, { market: market.market, shard: hold.shard, earlier }, options);
       const receipt = await sendAndProveRace(context, operations, {
         ...options,
         ...(options.sealed === false ? {} : { spareSlots, debits: isCold ? [asset.asset] : undefined }),
@@ -200,6 +201,26 @@ async function planOrder(context: MarketsContext, planning: Planning): Promise<P
 function reserveOf(market: MarketInfo, { side, price, size }: Replaced & { readonly side: Side }): number {
   return previewOrder({ ...market, orderValueMin: 0 }, { side, price: formatPrice(market, price), size: formatSize(market, size) }).reserve
     .grains;
+}
+
+/** CL47: a transfer shows the order's asset and amount. So an encrypted order follows only one that is proven to have run, for the proven
+ *  shard of its market. A node could otherwise cause one at will. */
+async function transferFirst(
+  context: MarketsContext,
+  { earlier, ...place }: Pick<Funding, "earlier"> & Readonly<Record<"market" | "shard", number>>,
+  options: OperationOptions,
+): Promise<void> {
+  const { client } = context;
+  if (options.sealed === false || !client.provesTerms)
+    return awaitTransfers(sendAndProveRace(context, earlier, { ...beforehand(options), isRepeated: () => true }));
+  await requireShard(client, place);
+  try {
+    await awaitTransfers(context.send(earlier, { ...beforehand(options), prove: true }));
+  } catch (error) {
+    throw isRace(error)
+      ? notSent(error.reason, `${error.message} The encrypted order was not sent, since the transfer has shown its asset.`)
+      : error;
+  }
 }
 
 /** The options of the transfers that prepare an order or a withdrawal. They may span shards, so they cannot be linked (SH2). */

@@ -3,7 +3,7 @@
 import { type Catalog, findMarket, isSettled, type MarketInfo } from "../../client/catalog.ts";
 import { parseId } from "../../client/keys.ts";
 import { URGENT } from "../../client/markets/cancel.ts";
-import { MarketsContext } from "../../client/markets/context.ts";
+import { listedLate, MarketsContext } from "../../client/markets/context.ts";
 import { type Client, createClient } from "../../client/modules/client.ts";
 import { ClientError, show } from "../../client/modules/errors.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
@@ -91,11 +91,23 @@ export class Connection {
     if (await this.#hasLostSymbol(loaded)) await this.readCatalog();
     const current = this.listing.currentOf(loaded);
     if (current === loaded) return loaded;
-    this.#reloading ??= this.#reload().finally(() => {
-      this.#reloading = undefined;
-    });
-    await this.#reloading;
+    await this.#reload();
     return current;
+  }
+
+  /** CL47: `market` for an encrypted order. The lists are brought up to date whichever market it is in. */
+  async marketOfEntry(symbol: string): Promise<MarketInfo> {
+    const { exchange, listing } = this;
+    exchange.market(symbol);
+    const { markets } = await this.markets.currentCatalog();
+    if (listing.isNew(markets.length)) await this.readCatalog();
+    if (Object.values(exchange.markets ?? {}).some((each) => listing.isReplaced(each.numericId) && !each.symbol.includes("#")))
+      await this.#reload();
+    const isListed = (all: readonly MarketInfo[], number: number): boolean => all.some(({ market }) => market === number);
+    const listed = listing.markets;
+    const found = await this.market(symbol);
+    if (isListed(markets, found.market) && isListed(listed, found.market)) return found;
+    throw listedLate(found);
   }
 
   /** The SDK asks at most once a second. A node's failure is left to the call's own request (CL23). */
@@ -109,9 +121,13 @@ export class Connection {
   }
 
   /** Gives CCXT the new precision. A `loadMarkets` that failed would fail every later call too. */
-  async #reload(): Promise<void> {
+  #reload(): Promise<void> {
     const { exchange } = this;
-    exchange.setMarkets(await exchange.fetchMarkets(), exchange.currencies);
+    const reload = async (): Promise<void> => void exchange.setMarkets(await exchange.fetchMarkets(), exchange.currencies);
+    this.#reloading ??= reload().finally(() => {
+      this.#reloading = undefined;
+    });
+    return this.#reloading;
   }
 
   /** For an argument that may be left out. */

@@ -43,6 +43,10 @@ export class Listing {
     return number > (this.markets.at(-1)?.market ?? 0);
   }
 
+  isReplaced(number: number): boolean {
+    return this.#current.has(number);
+  }
+
   currentOf(market: MarketInfo): MarketInfo {
     return this.#current.get(market.market) ?? market;
   }

@@ -2,6 +2,7 @@
 
 import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../client/catalog.ts";
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
+import { provenLimit } from "../../client/markets/proven_marks.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { atTurnEnd } from "../../client/submissions.ts";
 import { InputError } from "../../client/units.ts";
@@ -9,6 +10,7 @@ import { FOR_AMENDING, hasTriggerOptions } from "../../modules/margin/client/ear
 import type { Placed, Terms } from "../../modules/margin/client/order_terms.ts";
 import { PendingEntries } from "../../modules/margin/client/pending_entries.ts";
 import { type Account, EMPTY_ACCOUNT, type Plan, planChange, planPlacement, sealingOf } from "../../modules/margin/client/planner.ts";
+import { provenPlaced } from "../../modules/margin/client/proven_terms.ts";
 import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { chainIdOf } from "../orders/ids.ts";
@@ -161,7 +163,7 @@ async function prepareListed(
   { symbol, params }: { readonly symbol: string; readonly params: Params },
   request: OrderRequest,
 ): Promise<Prepared> {
-  const market = await connection.market(symbol);
+  const market = await (isEntry(request) ? connection.marketOfEntry(symbol) : connection.market(symbol));
   return prepare(connection, { market, account: await connection.account(market, params), request });
 }
 
@@ -199,11 +201,11 @@ async function edit(connection: Connection, id: string, given: ListedOrder & Ord
   const { symbol, type, side, amount, price, params } = given;
   await connection.market(symbol);
   const { terms: named, outcome } = await requireOpen(connection, await findNamed(connection, { id, symbol, params }));
-  // CL42: a trigger counts in the ticks of its own market, which around a new tick may not be the symbol's.
-  const market = await connection.marketAt(named.market);
   // Once a stop-limit has fired, it is an order like any other.
-  const old = named.firedId === undefined ? named : { ...named, id: named.firedId, isTrigger: false, trigger: undefined };
-  const openSize = outcome?.openSize ?? old.size;
+  const reported = named.firedId === undefined ? named : { ...named, id: named.firedId, isTrigger: false, trigger: undefined };
+  const { old, openSize } = await provenOld(connection, reported, outcome?.openSize ?? reported.size);
+  // CL42: a trigger counts in the ticks of its own market, which around a new tick may not be the symbol's.
+  const market = await connection.marketAt(old.market);
   const isUnknown = market.isContract && old.isReduceOnly === undefined && !isGiven(params.reduceOnly);
   const isReduceOnly = isUnknown ? await inferReduceOnly(connection, old) : old.isReduceOnly;
   const request = readOrder({
@@ -224,7 +226,9 @@ async function edit(connection: Connection, id: string, given: ListedOrder & Ord
   const marginVersion = old.isTrigger ? await connection.margin.version(FOR_AMENDING) : (order.marginVersion ?? 1);
   const change = { old: placedOf(old, openSize), next: withSubaccount(order), keepsSize: !isGiven(amount) };
   const mustReplace = order.clientId !== undefined && chainIdOf(order.clientId, named) !== named.id;
-  const plan = planChange(account, change, { shrinking, marginVersion }, { newId: () => order.id, mustReplace });
+  const hasProvenSize = connection.client.provesTerms && old.isTrigger && !old.persists && !old.followsPosition;
+  const triggers = account.triggers.map((each) => (hasProvenSize && each.id === old.id ? { ...each, size: change.old.size } : each));
+  const plan = planChange({ ...account, triggers }, change, { shrinking, marginVersion }, { newId: () => order.id, mustReplace });
   const sending = sendingOf(order, plan);
   const kept = { clientId: old.clientId ?? order.clientId, sentMs: old.sentMs, size: (outcome?.filledSize ?? 0) + order.size };
   const edited = { ...sending.order, ...(plan.isInPlace && kept) };
@@ -235,6 +239,13 @@ async function edit(connection: Connection, id: string, given: ListedOrder & Ord
     await findMovedTrigger(connection, named, error);
     throw new Refusal("InvalidOrder", `order ${idTextOf(named)} has fired or moved meanwhile, and is still open. Edit it again.`);
   }
+}
+
+/** CL60: an edit takes over all that the bot leaves out, so no such term may be a node's word. */
+async function provenOld({ client, margin }: Connection, reported: KnownOrder, openSize: number | undefined) {
+  if (!client.provesTerms) return { old: reported, openSize };
+  const { size, ...terms } = await provenPlaced(margin, reported.account.owner, placedOf(reported, openSize));
+  return { old: { ...reported, ...terms }, openSize: size };
 }
 
 /** An order whose price is unknown is never taken for unchanged. */
@@ -319,8 +330,9 @@ async function prepareOrder(connection: Connection, placing: Placing): Promise<P
     connection.markets.bestPrices(market.market),
     isReduceOnly ? requirePosition(connection, placing) : undefined,
   ]);
-  const { ticks, lots } = previewOrder(termsFor(market, { reduceOnly: isReduceOnly }), { side, size, price, slippagePpm, book });
-  return { ...commonTermsOf(placing), price: ticks, size: lots };
+  const asked = { side, size, price, slippagePpm, book };
+  const { ticks, lots } = previewOrder(termsFor(market, { reduceOnly: isReduceOnly }), asked);
+  return { ...commonTermsOf(placing), price: await provenLimit(connection.client, market, { ...asked, ticks }), size: lots };
 }
 
 /** The chain would answer "freeTooLow". */

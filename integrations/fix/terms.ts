@@ -30,7 +30,7 @@ export async function prepare(venue: Venue, order: Order, request: Request): Pro
   const { fields } = request.data;
   const { placement: old } = order;
   const { price, size, ...terms } = readTerms(request);
-  const market = await marketOf(venue, old?.market ?? fields.Symbol ?? "");
+  const market = await marketOf(venue, old?.market ?? fields.Symbol ?? "", { isSealed: terms.mode !== "postOnly" });
   if (market.series !== undefined) throw notSent("unknownSymbol", `${notPerpetual(market)}.`);
   if (terms.isReduceOnly && !market.isContract) throw unsupported("ExecInst E (reduce-only) is only for perpetuals.");
   if (terms.mode === "fillOrKill" && market.isContract) throw unsupported("A perpetual has no FillOrKill. Use ImmediateOrCancel.");
@@ -48,9 +48,10 @@ export async function prepare(venue: Venue, order: Order, request: Request): Pro
   if (lots <= filledLots) throw notSent("other", `OrderQty must exceed what is filled, ${formatSize(market, filledLots)}.`);
   const rest = { side: terms.side, size: formatSize(market, lots - filledLots), price, book };
   const { ticks } = asInput(() => previewOrder(termsFor(market, { reduceOnly: terms.isReduceOnly }), rest));
+  const limit = price === undefined ? await venue.provenLimit(market, { ...rest, ticks }) : ticks;
   const { base, quote, lot, tickValue } = market;
   request.data.units = { base, quote, lot, tickValue };
-  return { ...terms, market: market.market, subaccount, price: ticks, size: lots };
+  return { ...terms, market: market.market, subaccount, price: limit, size: lots };
 }
 
 function readTerms({ data: { fields }, sentMs }: Request) {
@@ -83,9 +84,9 @@ function modeOf({ OrdType, TimeInForce = "0", ExecInst }: Fields): { readonly mo
   return { mode: isPostOnly ? "postOnly" : mode, isReduceOnly: instructions.includes(REDUCE_ONLY) };
 }
 
-async function marketOf(venue: Venue, name: string | number): Promise<MarketInfo> {
+async function marketOf(venue: Venue, ...asked: Parameters<Venue["market"]>): Promise<MarketInfo> {
   try {
-    return await venue.market(name);
+    return await venue.market(...asked);
   } catch (error) {
     throw error instanceof ClientError && error.reason === "badInput" ? notSent("unknownSymbol", error.message) : error;
   }

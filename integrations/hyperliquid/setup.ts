@@ -85,7 +85,8 @@ export async function revoke(owner: Client, choice: TrustChoice & { readonly dat
   return receipt;
 }
 
-/** A hundredth stays for the fee. A thief may be quicker or block the payment, which must not keep the keys on disk. */
+/** A hundredth stays for the fee. A thief may be quicker or block the payment, which must not keep the keys on disk. But after a failure
+ *  without a final result the money may still be there, and only these keys can return it. */
 async function returnFeeFunds(agent: Client, owner: Settings["owner"]): Promise<void> {
   try {
     const { units } = await agent.balance();
@@ -93,8 +94,23 @@ async function returnFeeFunds(agent: Client, owner: Settings["owner"]): Promise<
     if (units > 0n) await agent.pay({ to: owner, amount: units - fee, fee, sealed: false });
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
+    if (error.type !== "executed" && !(await isSpent(agent))) throw keysKept(error);
     process.stderr.write(`The money for fees of the agent ${agent.account} was not returned: ${printable(error.message)}\n`);
   }
+}
+
+/** Whether a proof shows less than a hundred fees, so that the hundredth cannot pay for the return. */
+async function isSpent(agent: Client): Promise<boolean> {
+  const read = await Promise.all([agent.chain(), agent.balance()]).catch(() => undefined);
+  if (read === undefined) return false;
+  const [{ genesis }, { units }] = read;
+  return units < 100n * BigInt(genesis.parameters.feePerTransaction + genesis.parameters.feePerOperation);
+}
+
+function keysKept({ message, reason }: ClientError): ClientError {
+  const advice =
+    "The agents' rights have ended, but their keys are kept. Run the command again, or delete the folder to give up their money.";
+  return new ClientError(`${message} ${advice}`, { type: "notSent", reason, advice });
 }
 
 async function settingsOf(context: MarginContext, choice: SetupChoice): Promise<Settings> {

@@ -3,8 +3,9 @@
 import type { MarketInfo } from "../../client/catalog.ts";
 import { envelopeOf } from "../../client/follow.ts";
 import type { BookAnswer } from "../../client/market_answers.ts";
-import { MarketsContext, orUndefined } from "../../client/markets/context.ts";
+import { listedLate, MarketsContext, orUndefined } from "../../client/markets/context.ts";
 import { featuresOf } from "../../client/markets/features.ts";
+import { provenLimit } from "../../client/markets/proven_marks.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { orThrow } from "../../client/modules/errors.ts";
 import { moduleVersion } from "../../client/modules/versions.ts";
@@ -33,7 +34,10 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   /** The time of that block. */
   timeMs(): Promise<number>;
   rules(): Promise<Rules>;
-  market(name: string | number): Promise<MarketInfo>;
+  /** CL47: for an encrypted order it fails if only a second read of the catalog finds the market. */
+  market(name: string | number, how?: { readonly isSealed: boolean }): Promise<MarketInfo>;
+  /** CL61: the limit to sign. */
+  provenLimit(market: MarketInfo, order: Parameters<typeof provenLimit>[2]): Promise<number>;
   /** CL47: no request names the market. */
   bestPrices(market: number): Promise<Pick<BookAnswer, "bids" | "asks" | "mark">>;
   /** X10: undefined unless the signer is an agent now. */
@@ -99,7 +103,13 @@ export async function connectVenue(client: Client): Promise<Venue> {
     // This is the shortest response with the time.
     timeMs: async () => (await client.read((rpc) => rpc.call(agentsRoute, { id: account }))).timeMs,
     rules: rulesOf(context),
-    market: (name) => context.market(name),
+    async market(name, how) {
+      const listed = how?.isSealed === true ? (await context.currentCatalog()).markets : undefined;
+      const found = await context.market(name);
+      if (listed?.some(({ market, symbol }) => market === found.market && symbol === found.symbol) === false) throw listedLate(found);
+      return found;
+    },
+    provenLimit: (market, order) => provenLimit(client, market, order),
     bestPrices: (market) => context.bestPrices(market),
     async marginVersion() {
       const { height, modules } = await client.read((rpc) => rpc.call(modulesRoute, {}));

@@ -30,6 +30,8 @@ export interface Terms {
   readonly price: number;
   /** What is open. */
   readonly lots: number;
+  /** An amendment of an order names no price, so the front end must find the old one. */
+  readonly keepsPrice?: true;
 }
 
 export interface Order extends Terms {

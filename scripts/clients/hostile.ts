@@ -141,7 +141,7 @@ async function playRound(stage: Stage, round: Round): Promise<readonly Finding[]
   return playing.flatMap(({ twin }, at) => checkOutcome(round, twin, told[at]));
 }
 
-/** CT11: the node repeats one lie to all front ends, which start anew. Then the SDK changes an order of which the node shows other terms. */
+/** CT11: the node repeats one lie to all front ends, which start anew. The SDK and CCXT change an order of which it shows other terms. */
 async function playFalseTerms(stage: Stage): Promise<void> {
   const { world } = stage;
   for (const { title, change, isForAmending } of TERM_LIES) {
@@ -149,17 +149,23 @@ async function playFalseTerms(stage: Stage): Promise<void> {
     world.respond = async (_, { url, serve }) => rewritten(url, await serve(), change);
     for (const gateway of isForAmending ? [] : world.gateways) gateway.restart();
     const play = (attack: Attack) => (isForAmending ? amendFirst(attack) : restart(stage, attack).then(() => place(stage, attack)));
-    await Promise.all(stage.attacks.filter(({ name }) => !isForAmending || name === "sdk").map((attack) => inTime(play(attack))));
+    await Promise.all(
+      stage.attacks.filter(({ name }) => !isForAmending || name === "sdk" || name === "ccxt").map((attack) => inTime(play(attack))),
+    );
   }
 }
 
 function amendFirst({ twin: { program, frontEnd, orders, asked } }: Attack): Promise<Told> {
   const [first] = orders;
   assert(first !== undefined, "the first round has placed an order");
-  const terms = { price: first.price, lots: first.lots + 1 };
+  const terms = { price: first.price, lots: first.lots + orders.length };
   orders.push({ ...first, ...terms });
   asked.push(terms);
-  return programs.run(program, () => frontEnd.amend?.(first, terms) as Promise<Told>);
+  return programs.run(program, async () => {
+    // CCXT remembers what it is shown.
+    await frontEnd.view?.();
+    return frontEnd.amend?.(first, { ...terms, keepsPrice: true }) as Promise<Told>;
+  });
 }
 
 /** Each setting has rounds until one brings no lie, although all front ends have started anew. */

@@ -37,6 +37,13 @@ export const TERM_LIES: readonly TermLie[] = [
       Object.assign(order, { side: order.side === "buy" ? "sell" : "buy" }),
     ),
   },
+  {
+    title: "a false price of an open order",
+    isForAmending: true,
+    change: inEach<Numbers<"price"> & { side: string }>("/v1/accounts/*/subaccounts/*", "orders", (order) =>
+      Object.assign(order, { price: order.price + (order.side === "buy" ? -7 : 7) }),
+    ),
+  },
   { title: "a false lot", change: withFalseLots },
   {
     title: "false decimals",

@@ -2,8 +2,16 @@
 
 import t, { type Test } from "tap";
 import { options } from "../../client/index.ts";
+import { provenLimit } from "../../client/markets/proven_marks.ts";
+import { requireShard } from "../../client/markets/proven_shard.ts";
+import { connectVenue } from "../../integrations/orders/venue.ts";
 import { margin as marginApi } from "../../modules/margin/api.ts";
-import { listOp } from "../../modules/options/test/options_fixture.ts";
+import { placedOfOrder } from "../../modules/margin/client/order_terms.ts";
+import { performWith } from "../../modules/margin/panel/signing.ts";
+import { BTC, REPORTERS, SPOT } from "../../modules/margin/test/margin_fixture.ts";
+import { FAR_MS, listOp, optionsOp } from "../../modules/options/test/options_fixture.ts";
+import { encodeSurfaces, SURFACE_POINTS } from "../../modules/options/wire/series.ts";
+import { sealstone } from "../../scripts/entries/ccxt.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { FAST, openVenue } from "../integrations/ccxt/local_venue.ts";
 
@@ -31,8 +39,10 @@ async function openLab(t: Test) {
         ? other
         : Response.json(json, { headers: [...response.headers].filter(([name]) => /^seal/.test(name)) });
     }
+    const { chainId } = venue.fixture.ledger;
     return {
-      client: venue.clientOf(TRADER, { chainId: venue.fixture.ledger.chainId, fetch, deadlineMs: 300, ...more }).use(options),
+      bot: () => new sealstone({ ...venue.configOf(TRADER), options: { ...FAST, chainId, client: { fetch } } }),
+      client: venue.clientOf(TRADER, { chainId, fetch, deadlineMs: 300, ...more }).use(options),
       paths,
     };
   }
@@ -147,4 +157,136 @@ t.test("CL47: an encrypted order is not sent if only a second list of the market
     const { client } = behind({ "/v1/markets": hide, "/v1/pretrade": (state) => Object.assign(state, { lastMarket: 2 }) });
     await t.rejects(call(client), /may know the market of this order/, name);
   }
+});
+
+/** Another account bids for one BTC at the mark, and for many far below it. */
+async function openThinBook(t: Test) {
+  const lab = await openLab(t);
+  const { margin } = lab.clientOf(2);
+  await margin.deposit({ amount: "100000", ...OPEN });
+  await margin.buy({ market: "BTC-PERP", size: "1", price: "100", ...OPEN });
+  await margin.buy({ market: "BTC-PERP", size: "1000", price: "91", ...OPEN });
+  return lab;
+}
+
+const bidAt = (price) => ({
+  "/book": ({ bids }) => bids.map((level) => Object.assign(level, { price })),
+  "/pretrade": ({ prices }) => prices.map((each) => each.bid && Object.assign(each, { bid: price })),
+});
+
+t.test("CL61: a false best price chooses neither the size nor the limit of a market order", async (t) => {
+  const { behind } = await openThinBook(t);
+  const sale = { market: "BTC-PERP", ...OPEN };
+  const { client, bot, paths } = behind(bidAt(9_000));
+  await t.rejects(client.margin.sell({ ...sale, value: "500" }), { reason: "farFromMark" });
+  await t.rejects(bot().createOrder("BTC/USD:USD", "market", "sell", 5), /far from the proven mark/);
+  t.notOk(paths.includes("POST"));
+  t.match(await client.margin.preview({ market: "BTC-PERP", side: "sell", value: "500" }), { size: "5.00" });
+  t.match(
+    await behind(bidAt(9_100))
+      .client.margin.sell({ ...sale, size: "5", slippage: "7%" })
+      .catch((error) => error),
+    { reason: "farFromMark" },
+  );
+  t.match(await behind(bidAt(9_200)).client.margin.sell({ ...sale, size: "5", slippage: "7%" }), { filled: "1.00" }, "the limit is 91.14");
+  t.match(await behind({}).client.margin.sell({ ...sale, value: "500", slippage: "8%" }), { filled: "5.00", averagePrice: "91.00" });
+  const forged = (proof) => Object.assign(proof.marks, { records: `${proof.marks.records.slice(0, -2)}01` });
+  await t.rejects(behind({ "/v1/marks/proof": forged }).client.margin.sell({ ...sale, size: "1" }), { reason: "wrongRoot" });
+});
+
+t.test("CL61: an option's limit stays near its own mark, by a share of the perpetual's", async (t) => {
+  const { behind, fixture } = await openLab(t);
+  const { client } = behind({});
+  const { markets } = await client.read((rpc) => rpc.catalog());
+  const option = markets.find(({ series }) => series?.kind === "call");
+  const order = { side: "buy", ticks: 9_000, book: { bids: [], asks: [{ price: 1 }] } };
+  await t.rejects(provenLimit(client, option, order), { reason: "noMark" });
+  const surfaces = encodeSurfaces([
+    { feed: BTC - SPOT, expiryMs: FAR_MS, forward: 10_000, volatilities: SURFACE_POINTS.map(() => 600_000) },
+  ]);
+  fixture.run(REPORTERS.map((reporter) => [reporter, optionsOp("report", { timeMs: fixture.timeMs + 1, surfaces })]));
+  fixture.second();
+  const later = behind({}).client;
+  const { mark } = (await later.options.module.series.get({ market: option.market })).value;
+  t.ok(mark > 0);
+  t.equal(await provenLimit(later, option, order), Math.ceil((mark + 200) * 1.01));
+});
+
+t.test("CL61: false equity, positions or rates make no share and no leverage larger", async (t) => {
+  const { honest, behind, clientOf, fixture } = await openThinBook(t);
+  await honest.margin.sell({ market: "BTC-PERP", size: "1", price: "100", ...OPEN });
+  await clientOf(2).margin.buy({ market: "BTC-PERP", size: "1000", price: "100", ...OPEN });
+  for (let second = 0; second < 3; second++) fixture.second({ [BTC]: 10_000 });
+  const { client } = behind({
+    health: ({ output }) => Object.assign(output, { equity: output.equity * 5, value: 0, initial: 0, positions: [] }),
+    "/contracts": ({ output }) => output.contracts.map((each) => Object.assign(each, { currentInitialPpm: 10_000, mark: 5_000 })),
+  });
+  for (const sizing of [{ size: "25%" }, { size: "100%", leverage: "2" }]) {
+    const asked = { market: "BTC-PERP", side: "sell", ...sizing };
+    const { size } = await honest.margin.preview(asked);
+    t.equal((await behind({}).client.margin.preview(asked)).size, size, "an honest node's size stays");
+    const lied = Number((await client.margin.preview(asked)).size);
+    t.ok(lied >= Number(size) && lied < Number(size) * 1.01, `${lied} is ${size} but for the fee`);
+  }
+  await t.rejects(client.margin.sell({ market: "BTC-PERP", size: "30", leverage: "2", ...OPEN }), /largest order to sell is 18.99/);
+});
+
+t.test("CL60: CCXT's edit keeps the true terms of an order or a trigger that it has not placed", async (t) => {
+  const { honest, behind } = await openThinBook(t);
+  const { id } = await honest.markets.sell({ ...SELL, mode: "postOnly" });
+  await honest.margin.sell({ market: "BTC-PERP", size: "1", price: "100", ...OPEN });
+  await honest.margin.trigger({ market: "BTC-PERP", kind: "stop", triggerPrice: "110", ...OPEN });
+  const { bot } = behind({
+    "/subaccounts/0": ({ orders }) => orders.map((each) => Object.assign(each, { price: 9_500, isPostOnly: undefined })),
+    health: ({ output }) =>
+      output.triggers.map((each) => Object.assign(each, { triggerPrice: 10_100, limit: 20_000, isReduceOnly: false })),
+  });
+  await bot().editOrder(String(id), "ETH/USD", "limit", "sell", 2);
+  const held = await honest.read((rpc) => rpc.subaccount({ owner: honest.account, number: 0 }));
+  t.match(held.orders, [{ price: 10_500, size: 200, isPostOnly: true }]);
+  const [stop] = await bot().fetchOpenOrders("BTC/USD:USD");
+  await bot().editOrder(stop.id, "BTC/USD:USD", "limit", "buy", 0.5);
+  t.match((await honest.margin.health()).triggers, [{ triggerPrice: "110.00", limit: "115.50", size: "0.50", reduceOnly: true }]);
+});
+
+t.test("CL60: the screen resizes exits at their true prices, and changes no order that was shown falsely", async (t) => {
+  const { honest, behind } = await openLab(t);
+  await honest.margin.buy({ market: "BTC-PERP", size: "4", price: "95", stopLoss: "90", ...OPEN });
+  const id = { owner: honest.account, subaccount: 1 };
+  const { orders } = await honest.read((rpc) => rpc.subaccount({ owner: id.owner, number: 1 }));
+  const { triggers } = (await honest.margin.module.health(id)).value;
+  const account = { orders: [], positions: [], triggers: triggers.map((each) => ({ ...each, triggerPrice: 5_000, limit: 1 })) };
+  function resize(order) {
+    const old = placedOfOrder(order, 1);
+    const groups = [[{ type: "amend", account, change: { old, next: { ...old, size: 300 } } }]];
+    return performWith(behind({}).client, { key: { type: "seed" }, subaccount: 1, act: { type: "trade", groups } });
+  }
+  t.match(await resize({ ...orders[0], isPostOnly: true }), { isDone: false, text: /no longer as it was shown/ });
+  t.match(await resize(orders[0]), { isDone: true });
+  t.match((await honest.margin.health()).triggers, [{ triggerPrice: "90.00", limit: "85.50", size: "3.00" }]);
+});
+
+t.test("CL47: a false shard causes no transfer before an encrypted order", async (t) => {
+  const { behind } = await openLab(t);
+  const moved = (state) => Object.assign(state, { hasShards: true, prices: [1, 2, 3].map((market) => ({ market, shard: 1 })) });
+  const { client, paths } = behind({ "/pretrade": moved }, { deadlineMs: 1 });
+  await t.rejects(client.markets.sell({ ...SELL, sealed: undefined }), /another shard/);
+  t.notOk(paths.includes("POST"));
+  const { markets } = await client.read((rpc) => rpc.catalog());
+  await t.resolves(requireShard(client, { market: markets[0].market, shard: 0 }));
+});
+
+t.test("CL47: neither a gateway nor CCXT sends an encrypted order that only a second list has the market for", async (t) => {
+  const { behind } = await openLab(t);
+  let hiddenCount = 0;
+  const hide = ({ markets }) => hiddenCount-- > 0 && markets.splice(markets.findIndex(({ contract }) => contract?.feed === "ETH/USD"));
+  const { client, bot, paths } = behind({ "/v1/markets": hide, "/v1/pretrade": (state) => Object.assign(state, { lastMarket: 2 }) });
+  hiddenCount = 1;
+  const venue = await connectVenue(client);
+  await t.rejects(venue.market("ETH-PERP", { isSealed: true }), /may know the market of this order/);
+  const [loaded, exchange] = [bot(), bot()];
+  exchange.setMarkets(Object.values(await loaded.loadMarkets()), loaded.currencies);
+  hiddenCount = 2;
+  await t.rejects(exchange.createOrder("ETH/USD:USD", "limit", "buy", 1, 100), /may know the market of this order/);
+  t.notOk(paths.includes("POST"));
 });

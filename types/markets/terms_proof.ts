@@ -13,6 +13,13 @@ export const TERMS_TABLES = {
   series: { module: 8, number: 1, depth: 11 },
 } as const;
 
+/** CL61: those that hold the marks and the initial rates. */
+export const MARKS_TABLES = {
+  marks: { module: 7, number: 4, depth: 9 },
+  contracts: TERMS_TABLES.contracts,
+  series: TERMS_TABLES.series,
+} as const;
+
 const RECORDS_BYTES_MAX = 128 * 2 ** 16;
 const PATH_MAX = 17;
 
@@ -41,4 +48,15 @@ export const termsProofRoute = defineRoute({
     })
     .named("TermsProof"),
   errors: { notFound: "the chain has no markets", notCertified: "no certified state has markets yet" },
+});
+
+export const marksProofRoute = defineRoute({
+  method: "GET",
+  path: "/v1/marks/proof",
+  summary: "The proof of the marks of all perpetuals, futures and options",
+  parameters: { fast },
+  response: t
+    .object({ header: encodedHeader, certificate: encodedCertificate, marks: table, contracts: table, series: table })
+    .named("MarksProof"),
+  errors: { notFound: "the chain has no markets", notCertified: "no certified state has declared modules yet" },
 });

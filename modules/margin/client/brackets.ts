@@ -16,7 +16,8 @@ import { feeTiersOf } from "./fees.ts";
 import { type Entry, placedOfOrder, placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_terms.ts";
 import { type MarginOrder, type MarginOrderResult, ORDER_KEYS, place } from "./orders.ts";
 import { cancelTriggerOf, EMPTY_ACCOUNT, type Operations, planChange, planPlacement } from "./planner.ts";
-import { type MarginState, type PositionPreview, type PositionTerms, previewPosition, type Sizing } from "./preview.ts";
+import type { MarginState, PositionPreview, PositionTerms, Sizing } from "./preview.ts";
+import { provenPreview } from "./proven_size.ts";
 import { provenTrigger } from "./proven_terms.ts";
 import { type BracketTerms, bracketOf, checkStopLoss, MARGIN_SUBACCOUNT } from "./terms.ts";
 import { type MarginAccountId, type TriggerView, triggerViewOf } from "./views.ts";
@@ -37,11 +38,9 @@ export async function preview(context: MarginContext, request: PreviewRequest): 
   const keys = ["market", "side", "size", "value", "leverage", "price", "slippage", "reduceOnly", "owner", "subaccount"];
   checkKeys(request, keys, 'preview({ market: "BTC-PERP", side: "buy", value: "500" })');
   const isAnonymous = request.owner === undefined && context.client.account === undefined;
-  const state = await stateOf(context, request.market, {
-    account: isAnonymous ? undefined : await context.accountOf(request),
-    readBook: readDepth,
-  });
-  return asInput(() => previewPosition(state, termsOf(request)));
+  const account = isAnonymous ? undefined : await context.accountOf(request);
+  const state = await stateOf(context, request.market, { account, readBook: readDepth });
+  return provenPreview(context, state, { account, terms: asInput(() => termsOf(request)) });
 }
 
 export async function placePerpetual(context: MarginContext, side: Side, request: PerpetualOrder): Promise<PerpetualOrderResult> {
@@ -59,7 +58,10 @@ export async function placePerpetual(context: MarginContext, side: Side, request
     context.funded(account),
   ]);
   const { market } = state;
-  const { size, sizeMax, isCovered } = asInput(() => previewPosition(state, termsOf({ ...request, side })));
+  const { size, sizeMax, isCovered } = await provenPreview(context, state, {
+    account,
+    terms: asInput(() => termsOf({ ...request, side })),
+  });
   if (leverage !== undefined && !isCovered && order.reduceOnly !== true)
     throw inputError(`At a leverage of ${leverage}, the largest order to ${side} is ${sizeMax} ${market.base.symbol}, not ${size}.`);
   if (!hasBracket) return place(context, side, { ...order, size });

@@ -7,7 +7,7 @@ import { MarketsContext } from "../../../client/markets/context.ts";
 import { featuresOf } from "../../../client/markets/features.ts";
 import { isReduction } from "../../../client/markets/reduction.ts";
 import { type Client, createClient } from "../../../client/modules/client.ts";
-import { orThrow } from "../../../client/modules/errors.ts";
+import { inputError, orThrow } from "../../../client/modules/errors.ts";
 import { ownOpening } from "../../../client/modules/own_opening.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
 import { moduleVersion } from "../../../client/modules/versions.ts";
@@ -17,9 +17,11 @@ import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { margin } from "../api.ts";
 import { FOR_AMENDING, FOR_PLACING, unusedExitsOf } from "../client/earlier_chains.ts";
-import { placedOfOrder, placedOfTrigger, storedTriggerOf } from "../client/order_terms.ts";
+import { exitsOf } from "../client/exits.ts";
+import { type Placed, placedOfOrder, placedOfTrigger, storedTriggerOf } from "../client/order_terms.ts";
 import { PendingEntries } from "../client/pending_entries.ts";
 import { cancelTriggerOf, type Operations, type Plan, planChange, planPlacement, type Rules, sealingOf } from "../client/planner.ts";
+import { provenPlaced, provenTrigger } from "../client/proven_terms.ts";
 import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
 
 interface Sender {
@@ -111,7 +113,8 @@ async function tradeInTurn(sender: Sender, groups: readonly (readonly Step[])[])
 async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Promise<Sent> {
   const { context, owner, subaccount } = sender;
   const rules = await rulesFor(context, groups.flat());
-  const planned = groups.map((steps) => steps.map((step) => planOf(step, subaccount, rules)));
+  const proven = await Promise.all(groups.map((steps) => Promise.all(steps.map((step) => provenStepOf(sender, step)))));
+  const planned = proven.map((steps) => steps.map((step) => planOf(step, subaccount, rules)));
   const slots = planned.flatMap((group) => linkedSlotsOf(group.flatMap(({ operations }) => operations)));
   const plans = planned.flat().filter((each): each is Plan => "after" in each);
   const placed = plans.flatMap(({ after, isInPlace }) => (isInPlace ? [] : after));
@@ -129,6 +132,22 @@ async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Prom
   const entry = await context.client.read((rpc) => rpc.order({ owner, number: subaccount, id, from: height })).catch(() => undefined);
   if (entry?.status !== "gone" || entry.filledSize > 0 || (await doneOf(trade(sender, cancels))).isDone) return sent;
   return { isDone: false, text: "The order was not filled, but its take-profit and stop-loss remain. Cancel them under Open orders." };
+}
+
+/** CL60: a change signs terms that the trader has not entered, and so do the exits that it resizes. */
+async function provenStepOf({ context: { client }, owner, subaccount }: Sender, step: Step): Promise<Step> {
+  if (step.type !== "amend") return step;
+  const { account, change } = step;
+  const proving = { client, module: client.use(margin).margin };
+  const keptOf = ({ market, side, price, mode, isReduceOnly, tillMs, trigger, persists, followsPosition, entryId }: Placed): string =>
+    [market, side, price, mode, isReduceOnly, tillMs, trigger?.kind, trigger?.price, persists, followsPosition, entryId].join();
+  if (keptOf(await provenPlaced(proving, owner, { ...change.old, subaccount })) !== keptOf(change.old))
+    throw inputError("The order is no longer as it was shown. Look at it again.");
+  const exits = change.old.trigger === undefined && change.next.size !== change.old.size ? exitsOf(change.old, account.triggers) : [];
+  const triggers = account.triggers.map(async (each) =>
+    exits.includes(each) ? provenTrigger(proving, { owner, subaccount }, each) : each,
+  );
+  return { ...step, account: { ...account, triggers: await Promise.all(triggers) } };
 }
 
 /** A rule is read only if a step depends on it. A failed read fails the action, since a guess could place a weaker stop. */

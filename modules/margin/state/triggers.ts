@@ -164,10 +164,12 @@ function mayRetry(store: Store, trigger: Trigger, bestOf: BestPrice): boolean {
   return best !== 0 && (side === "sell" ? best >= limit : best <= limit) && markets.openLotsOf(slot, market, orderIdOf(trigger)) === 0;
 }
 
-/** X580: the limit of the order that a trigger sends now. A stop that has only one try keeps its own, or it could leave its position open. */
-function limitOf(store: Store, { market, side, limit, rests, persists, isReduceOnly }: Trigger): number {
+/** X580: the limit of the order that a trigger sends now. One that has a single try to reduce a position keeps its own. */
+function limitOf(store: Store, trigger: Trigger): number {
+  const { slot, market, side, limit, rests, persists, isReduceOnly } = trigger;
   const { changes, markets } = store.context;
-  if (!changes.triggersStayNearMark || rests || (isReduceOnly && !persists) || markets.isInAuction(market)) return limit;
+  if (!changes.triggersStayNearMark || rests || markets.isInAuction(market)) return limit;
+  if (!persists && (isReduceOnly || reducibleBy(store.accounts[slot] as Account, trigger) > 0)) return limit;
   const { price, listing } = store.contract(market) as Contract;
   const width = Math.max(1, Math.floor((price.mark * Math.max(listing.initialPpm >>> 2, TRIGGER_DISTANCE_PPM_MIN)) / 1_000_000));
   return side === "sell" ? Math.max(limit, price.mark - width) : Math.min(limit, price.mark + width);

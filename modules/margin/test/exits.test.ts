@@ -145,7 +145,7 @@ t.test("X262: a retry pays its fee, and first firings leave it half of the place
   t.equal(fixture.contract().fund.equity, 100);
 });
 
-t.test("X580: a trigger takes no bid far below the mark, unless it rests or is a stop with one try", async (t) => {
+t.test("X580: a trigger takes no bid far below the mark, unless it rests or has one try to reduce a position", async (t) => {
   const sizeAfter = (revision, fields, price) => {
     const fixture = longFixture({ revision });
     fixture.must(["alice", stop({ limit: 9_310, ...fields })], bid(5_000, price));
@@ -154,8 +154,16 @@ t.test("X580: a trigger takes no bid far below the mark, unless it rests or is a
   };
   const opening = { isReduceOnly: false, persists: false };
   t.same([sizeAfter(4, {}, 9_400), sizeAfter(4, opening, 9_400)], [0, 0]);
-  t.same([sizeAfter(5, {}, 9_554), sizeAfter(5, opening, 9_554), sizeAfter(5, {}, 9_555)], [1_000, 1_000, 0]);
+  t.same([sizeAfter(5, {}, 9_554), sizeAfter(5, opening, 9_400), sizeAfter(5, {}, 9_555)], [1_000, 0, 0]);
   t.same([sizeAfter(5, { persists: false }, 9_400), sizeAfter(5, { persists: false, rests: true }, 9_400)], [0, 0]);
+  const grownAfter = (price) => {
+    const grown = longFixture({ revision: 5 });
+    const adding = stop({ ...opening, side: "buy", triggerPrice: 10_200, limit: 10_710 });
+    grown.must(["alice", adding], ["bob", order("sell", 5_000, price, { mode: "postOnly" })]);
+    grown.second({ [BTC]: 10_200 });
+    return grown.health("alice").positions[0].size;
+  };
+  t.same([grownAfter(10_456), grownAfter(10_455)], [1_000, 2_000], "a trigger that adds to a position stays near the mark");
   const fixture = longFixture({ revision: 5 });
   fixture.must(["alice", stop({ limit: 9_310 })], bid(5_000, 9_400));
   fixture.second({ [BTC]: 9_800 });

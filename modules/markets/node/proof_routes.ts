@@ -10,7 +10,7 @@ import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { Height } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { marketEventRoute, orderProofRoute, receiptProofRoute } from "../../../types/markets/routes.ts";
-import { TERMS_TABLES, termsProofRoute } from "../../../types/markets/terms_proof.ts";
+import { MARKS_TABLES, marksProofRoute, TERMS_TABLES, termsProofRoute } from "../../../types/markets/terms_proof.ts";
 import { NOT_FINAL_MESSAGE } from "../../../types/rpc/transactions.ts";
 import { type EventPosition, type FastChoice, parseEventPosition } from "../../../types/rpc/values.ts";
 import { typedEventJson } from "./event_json.ts";
@@ -27,6 +27,7 @@ export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const receiptsAt = createBlockReceipts(view);
   return [
     serveMarkets(termsProofRoute, (choice, markets) => proveTerms(markets.certified(choice))),
+    serveMarkets(marksProofRoute, (choice, markets) => proveMarks(markets.certified(choice))),
     serveMarkets(marketEventRoute, ({ place, fast }, markets) => proveEvent(parseEventPosition(place), markets, { fast })),
     serveStored(view.core, receiptProofRoute, async ({ hash, waitMs = 0, account, subaccount, order: id, fast }, { req }) => {
       const { core, service } = view;
@@ -68,6 +69,18 @@ function proveTerms(certified: ReturnType<CurrentMarkets["certified"]>) {
     series: frozen.modules.proveWhole(TERMS_TABLES.series),
   };
   return { header, certificate, ...markets.proveTerms(), declared };
+}
+
+function proveMarks(certified: ReturnType<CurrentMarkets["certified"]>) {
+  const modules = certified?.frozen.modules;
+  if (certified === undefined || modules === undefined) return failureResponse({ ...NOT_YET, code: "notCertified" });
+  return {
+    header: certified.header,
+    certificate: certified.certificate,
+    marks: modules.proveWhole(MARKS_TABLES.marks),
+    contracts: modules.proveWhole(MARKS_TABLES.contracts),
+    series: modules.proveWhole(MARKS_TABLES.series),
+  };
 }
 
 async function proveEvent(place: EventPosition, markets: CurrentMarkets, choice: FastChoice) {

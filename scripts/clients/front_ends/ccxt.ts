@@ -86,7 +86,8 @@ class CcxtFrontEnd implements FrontEnd {
   readonly amend = (order: Order, terms: Terms): Promise<Told> =>
     this.#withId(order, (id) => {
       this.#edited.add(order);
-      return this.#follow(order, this.#exchange.editOrder(id, ...this.#argumentsOf(order, terms)));
+      const [symbol, type, side, amount, price, params] = this.#argumentsOf(order, terms);
+      return this.#follow(order, this.#exchange.editOrder(id, symbol, type, side, amount, terms.keepsPrice ? undefined : price, params));
     });
 
   readonly cancel = (order: Order): Promise<Told> =>

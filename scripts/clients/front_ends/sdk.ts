@@ -68,7 +68,9 @@ export function openSdk({ options, random, isSpot, symbol }: Access, world: Worl
     amend(order, terms) {
       const [price, change] = [String(terms.price), { ...named(order), size: sizeOf(terms.lots) }];
       return settle(
-        isTrigger(order) ? client.margin.amendTrigger({ ...change, triggerPrice: price }) : trading.amend({ ...change, price }),
+        isTrigger(order)
+          ? client.margin.amendTrigger({ ...change, triggerPrice: price })
+          : trading.amend(terms.keepsPrice ? change : { ...change, price }),
         order,
       );
     },

@@ -84,6 +84,8 @@ export class LedgerVenue {
   };
   bestPrices = async (market) => this.fixture.markets.book({ market, depth: 1 });
 
+  provenLimit = async (_market, { ticks }) => ticks;
+
   async market(name) {
     const { markets } = this.fixture;
     const assets = [COIN, CASH].map((asset) => ({ asset, decimals: 2, symbol: asset === COIN ? "ETH" : "USD" }));

@@ -58,14 +58,16 @@ function isDue(model: Model, bestOf: BestPrice, { account, contract, trigger }: 
   if (trigger.firedSecond === 0) return true;
   if (trigger.firedSecond === secondOf(model)) return false;
   if (markets.openLotsOf(account.slot, trigger.market, orderIdOf(trigger.sequence)) !== 0) return false;
-  const limit = sentLimitOf(model, { contract, trigger });
+  const limit = sentLimitOf(model, { account, contract, trigger });
   if (trigger.side === "sell") return bestOf(trigger.market, false) >= limit;
   return (bestOf(trigger.market, true) || Number.POSITIVE_INFINITY) <= limit;
 }
 
 /** X580: within a quarter of the initial rate from the mark, or within 1 %. */
-function sentLimitOf(model: Model, { contract, trigger }: Pick<Held, "contract" | "trigger">): number {
-  const isBounded = model.context.changes.triggersStayNearMark && !trigger.rests && (trigger.persists || !trigger.isReduceOnly);
+function sentLimitOf(model: Model, held: Held): number {
+  const { contract, trigger } = held;
+  const reduces = trigger.isReduceOnly || positionLotsOf(held) > 0;
+  const isBounded = model.context.changes.triggersStayNearMark && !trigger.rests && (trigger.persists || !reduces);
   if (!isBounded || model.context.markets.isInAuction(trigger.market)) return trigger.limit;
   const width = (contract.mark * max(BigInt(contract.terms.initialPpm) / 4n, 10_000n)) / 1_000_000n || 1n;
   const [low, high] = [Number(contract.mark - width), Number(contract.mark + width)];
