@@ -3,7 +3,7 @@
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { messageOf } from "../../../node/command/failure.ts";
+import { CommandFailure, messageOf } from "../../../node/command/failure.ts";
 import { kill, newProgram, type Program, programs, sleep } from "../runtime/clock.ts";
 import type { World } from "../world.ts";
 
@@ -29,7 +29,9 @@ export async function superviseGateway(world: World, name: string, start: Start)
       // A service manager starts it again while its node fails.
       do {
         running = await start({ directory, log }).catch((error: unknown) => {
-          if (!(error instanceof ClientError)) throw error;
+          // A node may lie about whom the agent serves, and the store rightly refuses another owner.
+          const isOtherOwner = error instanceof CommandFailure && error.message.includes("its owner is");
+          if (!(error instanceof ClientError || isOtherOwner)) throw error;
           log(`no start: ${error.message}`);
           return sleep(1_000, undefined);
         });
