@@ -192,7 +192,7 @@ t.test("gateway: passes the routes of modules, and verifies the table proofs of 
   const ask = async (path: string) => (await gateway.fetch(new Request(`http://gateway/v1/${path}`))).json();
   t.hasStrict(await ask("modules/shop/tables/offers/proof?item=b"), { value: { price: "7" }, proven: { value: { price: "7" } } });
   t.hasStrict(await ask("shop/b?times=3"), { output: { total: "21" }, proven: {} });
-  t.match(await ask("shop/b/more"), { error: { code: "notFound" } });
+  t.match(await ask("shop/b/more"), { error: { code: "notServed" } });
   const both = createGateway({ nodes: [node.rpcUrl], chainId, modules: [secondVersion, api], deadlineMs: 60_000 });
   const ofActive = await both.fetch(new Request("http://gateway/v1/modules/shop/tables/offers/proof?item=b"));
   t.hasStrict(await ofActive.json(), { proven: { value: { price: "7" } } }, "verified with the version that is active");
