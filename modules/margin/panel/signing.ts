@@ -136,7 +136,7 @@ async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Prom
 
 /** CL60: a change signs terms that the trader has not entered, and so do the exits that it resizes. */
 async function provenStepOf({ context: { client }, owner, subaccount }: Sender, step: Step): Promise<Step> {
-  if (step.type !== "amend") return step;
+  if (step.type !== "amend" || !client.provesTerms) return step;
   const { account, change } = step;
   const proving = { client, module: client.use(margin).margin };
   const keptOf = ({ market, side, price, mode, isReduceOnly, tillMs, trigger, persists, followsPosition, entryId }: Placed): string =>
