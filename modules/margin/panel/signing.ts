@@ -130,7 +130,9 @@ async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Prom
   if (cancels.length === 0) return sent;
   // An entry that ends without a fill would leave its take-profit and stop-loss behind, to close some later position.
   const entry = await context.client.read((rpc) => rpc.order({ owner, number: subaccount, id, from: height })).catch(() => undefined);
-  if (entry?.status !== "gone" || entry.filledSize > 0 || (await doneOf(trade(sender, cancels))).isDone) return sent;
+  if (entry === undefined)
+    return { ...sent, text: "The order was sent, but its result is unknown. If it was not filled, cancel its take-profit and stop-loss." };
+  if (entry.status !== "gone" || entry.filledSize > 0 || (await doneOf(trade(sender, cancels))).isDone) return sent;
   return { isDone: false, text: "The order was not filled, but its take-profit and stop-loss remain. Cancel them under Open orders." };
 }
 

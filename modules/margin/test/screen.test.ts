@@ -232,12 +232,15 @@ const ENTRY = { market: 2, id: 7, side: "buy", price: 9_000, size: 1_000, tillMs
 const answering = (value: object) => async () => ({ ok: true, value });
 
 /** Returns the operations of each transaction. Every order ends without a fill. */
-async function sentFor(steps, { revision = 1, version = 2, marginVersion = 1 } = {}) {
+async function sentFor(
+  steps,
+  { revision = 1, version = 2, marginVersion = 1, order = answering({ status: "gone", filledSize: 0 }), told = [] } = {},
+) {
   const call = answering({ configured: [], modules: [{ id: 7, version: marginVersion }] });
   const rpc = {
     status: answering({ revision }),
     catalog: answering({ version, assets: [], traded: [], markets: [] }),
-    order: answering({ status: "gone", filledSize: 0 }),
+    order,
   };
   const sent = [];
   async function send(operations) {
@@ -246,7 +249,7 @@ async function sentFor(steps, { revision = 1, version = 2, marginVersion = 1 } =
   }
   const chain = async () => ({ genesis: { assets: [], parameters: {} } });
   const client = { account: "owner", send, chain, read: async (request) => (await request(rpc, call)).value };
-  await performWith(client, { key: { type: "seed" }, subaccount: 1, act: { type: "trade", groups: [steps] } });
+  told.push(await performWith(client, { key: { type: "seed" }, subaccount: 1, act: { type: "trade", groups: [steps] } }));
   return sent;
 }
 
@@ -268,6 +271,9 @@ t.test("X16: an amended order that ends unfilled leaves the stop of what it had 
   const amend = (size: number) => amendingOf(perpetual, ENTRY, { price: "101", size: "2" }, { triggers: [{ ...stop, size }] });
   t.equal((await sentFor(amend(1_500))).length, 1);
   t.equal((await sentFor(amend(1_000))).length, 2, "without a fill the stop is cancelled");
+  const told = [];
+  await sentFor(amend(1_000), { order: () => Promise.reject(new Error("no node answers")), told });
+  t.match(told, [{ isDone: true, text: "its result is unknown" }], "a failed read does not count as a fill");
   const linked = amendingOf(
     perpetual,
     ENTRY,
