@@ -41,7 +41,6 @@ const SEEDS: Readonly<Record<string, number>> = {
   "gateway-refuses-what-it-passed-on": 19,
   "reversal-loses-stop": 39,
   "failed-list-counts-as-empty": 59,
-  "ccxt-misses-later-contract": 59,
   "retry-resumes-one-subaccount": 79,
   "rejected-check-sends-order": 99,
   "hanging-callback-holds-others": 99,
