@@ -3,13 +3,13 @@
 import type { Command } from "commander";
 import { fetchAssetCatalog } from "../client/catalog.ts";
 import type { AccountId, Balance, Client } from "../client/index.ts";
-import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../node/cli/client.ts";
-import { tryDeposits } from "../node/cli/deposits.ts";
-import { rpcOf } from "../node/cli/node_option.ts";
-import { warn } from "../node/cli/outcome.ts";
-import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../node/cli/testnet_account.ts";
-import { usageFailure } from "../node/command/failure.ts";
-import { formatTable, type JsonChoice, printResult } from "../node/command/result.ts";
+import { usageFailure } from "../command/failure.ts";
+import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
+import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../command/sdk/client.ts";
+import { tryDeposits } from "../command/sdk/deposits.ts";
+import { rpcOf } from "../command/sdk/node_option.ts";
+import { warn } from "../command/sdk/outcome.ts";
+import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../command/sdk/testnet_account.ts";
 
 interface BalanceOptions extends TrustChoice, SignerChoice, JsonChoice {
   readonly asset?: string;

@@ -2,11 +2,11 @@
 
 import { createChainKnowledge } from "../client/chain_knowledge.ts";
 import { createNodeLightClient } from "../client/light_client.ts";
+import { CommandFailure } from "../command/failure.ts";
+import { answered, type NodeChoice, nameOf, rpcOf } from "../command/sdk/node_option.ts";
 import { createNobleBackend } from "../crypto/bls_noble.ts";
 import { verifyEd25519 } from "../crypto/ed25519_sodium.ts";
 import { isNoFcProofValid } from "../crypto/evidence.ts";
-import { answered, type NodeChoice, nameOf, rpcOf } from "../node/cli/node_option.ts";
-import { CommandFailure } from "../node/command/failure.ts";
 import { toHex } from "../types/bytes.ts";
 import { Epoch, View } from "../types/ids.ts";
 import { noFcProofCodec, signersAgainst } from "../types/votes/no_fc_proof.ts";

@@ -2,11 +2,11 @@
 
 import type { Command } from "commander";
 import type { Checkpoint } from "../client/index.ts";
+import { CommandFailure } from "../command/failure.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
+import { fetchAs, type NodeChoice, nameOf, nodeOption } from "../command/sdk/node_option.ts";
 import { extendBoundariesHash, NO_BOUNDARIES } from "../crypto/boundary.ts";
-import { fetchAs, type NodeChoice, nameOf, nodeOption } from "../node/cli/node_option.ts";
-import { CommandFailure } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
 import { boundaryCodec } from "../types/blocks/boundary.ts";
 import { boundariesRoute, membersRoute } from "../types/members/routes.ts";
 import { blockRoute } from "../types/rpc/chain.ts";

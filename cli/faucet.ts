@@ -3,11 +3,11 @@
 import process from "node:process";
 import type { Command } from "commander";
 import { requestFunds } from "../client/testnet.ts";
-import { readAccount } from "../node/cli/account.ts";
-import { answered, baseUrlOf, type NodeChoice, nameOf, nodeOption, REQUEST_DEADLINE_MS } from "../node/cli/node_option.ts";
-import { resolveAccount } from "../node/cli/testnet_account.ts";
-import { CommandFailure, usageFailure } from "../node/command/failure.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
+import { CommandFailure, usageFailure } from "../command/failure.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
+import { readAccount } from "../command/sdk/account.ts";
+import { answered, baseUrlOf, type NodeChoice, nameOf, nodeOption, REQUEST_DEADLINE_MS } from "../command/sdk/node_option.ts";
+import { resolveAccount } from "../command/sdk/testnet_account.ts";
 import { FAUCET_AMOUNT } from "../types/rpc/faucet.ts";
 
 interface FaucetOptions extends NodeChoice, JsonChoice {

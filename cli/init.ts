@@ -16,11 +16,11 @@ import {
 import { basename, join, resolve } from "node:path";
 import process from "node:process";
 import { type Command, Option } from "commander";
-import { CommandFailure, messageOf, systemCodeOf } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { PACKAGE_ROOT } from "../node/command/module_file.ts";
-import { PROJECT_ROOT } from "../node/command/paths.ts";
-import { printResult } from "../node/command/result.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
+import { PACKAGE_ROOT } from "../command/module_file.ts";
+import { PROJECT_ROOT } from "../command/paths.ts";
+import { printResult } from "../command/result.ts";
 import { readBytesSync, readTextFileSync } from "../node/config/text_file.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
 import { APPLICATION, BOTS, BUILDER, type Project, REPLICA, ROLLUP } from "./init_projects.ts";
@@ -62,7 +62,10 @@ export function addInit(program: Command): void {
     .action(async (directory: string | undefined, { json, bots, rollup, venue, builder, replica }: InitChoice) => {
       const path = directory ?? ".";
       const ofVenue =
-        venue && (await (await import("./init_venue.ts")).venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
+        venue &&
+        (await (
+          await import("../exchange/cli/init_venue.ts")
+        ).venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
       const chosen = ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? (builder && BUILDER) ?? (replica && REPLICA);
       const result = initProject(path, chosen ?? APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
@@ -147,9 +150,9 @@ function replaceFile(path: string, text: string): void {
 
 /** The example as a user writes it: with the package's entries in place of relative imports. */
 function exampleText(name: string): string {
-  return readFileSync(join(PROJECT_ROOT, "examples", name), "utf8")
-    .replace(/"\.\.\/scripts\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
-    .replaceAll('"../client/index.ts"', '"sealstone"')
+  return readFileSync(join(PROJECT_ROOT, name), "utf8")
+    .replace(/"(?:\.\.\/)+scripts\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
+    .replace(/"(\.\.\/)+client\/index\.ts"/g, '"sealstone"')
     .replaceAll("./names_scenario.yaml", "./scenario.yaml")
     .replaceAll('"./kv_', '"./');
 }

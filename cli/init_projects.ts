@@ -1,7 +1,7 @@
 /** The projects that `sealstone init` can write. */
 
 export interface Project {
-  /** By their names in the project: the files of examples/ that are copied. The gate runs them. */
+  /** By their names in the project: the paths of the examples that are copied. The gate runs them. */
   readonly examples: Readonly<Record<string, string>>;
   /** Further files by name. Like the examples, they must not exist yet. */
   readonly texts?: Readonly<Record<string, string>>;
@@ -17,11 +17,11 @@ export interface Project {
 
 export const APPLICATION: Project = {
   examples: {
-    "names.ts": "names.ts",
-    "names.test.ts": "names_test.ts",
-    "network.ts": "names_network.ts",
-    "chaos.ts": "names_chaos.ts",
-    "scenario.yaml": "names_scenario.yaml",
+    "names.ts": "examples/names.ts",
+    "names.test.ts": "examples/names_test.ts",
+    "network.ts": "examples/names_network.ts",
+    "chaos.ts": "examples/names_chaos.ts",
+    "scenario.yaml": "examples/names_scenario.yaml",
   },
   scripts: {
     test: "node --test",
@@ -53,7 +53,11 @@ The guides are \`node_modules/sealstone/docs/build/applications.md\` and
 };
 
 export const BOTS: Project = {
-  examples: { "market_maker.ts": "market_maker.ts", "backstop.ts": "backstop.ts", "bot.ts": "bot.ts" },
+  examples: {
+    "market_maker.ts": "exchange/examples/market_maker.ts",
+    "backstop.ts": "exchange/examples/backstop.ts",
+    "bot.ts": "exchange/examples/bot.ts",
+  },
   scripts: {
     check: "tsc",
     testnet: "sealstone testnet up --workload margin:perps=1",
@@ -78,7 +82,7 @@ account of its own. Neither strategy is meant to make money as it is.
 };
 
 export const ROLLUP: Project = {
-  examples: { "rollup.ts": "rollup.ts" },
+  examples: { "rollup.ts": "exchange/examples/rollup.ts" },
   scripts: {
     check: "tsc",
     testnet: "sealstone testnet up --module namespaces && sealstone namespace open points --from 0",
@@ -102,7 +106,11 @@ Anybody can append anything, so treat an invalid entry as void. Compute only fro
 };
 
 export const BUILDER: Project = {
-  examples: { "builder.ts": "builder.ts", "sandwich_builder.ts": "sandwich_builder.ts", "sandwich.ts": "sandwich.ts" },
+  examples: {
+    "builder.ts": "exchange/examples/builder.ts",
+    "sandwich_builder.ts": "exchange/examples/sandwich_builder.ts",
+    "sandwich.ts": "exchange/examples/sandwich.ts",
+  },
   scripts: {
     check: "tsc",
     simulate: "sealstone simulate --builder builder.ts --seeds 3",
@@ -126,7 +134,12 @@ The guide is \`node_modules/sealstone/docs/build/writing-builders.md\`.
 };
 
 export const REPLICA: Project = {
-  examples: { "store.ts": "kv_store.ts", "start.ts": "kv_start.ts", "chaos.ts": "kv_chaos.ts", "scenario.yaml": "kv_scenario.yaml" },
+  examples: {
+    "store.ts": "examples/kv_store.ts",
+    "start.ts": "examples/kv_start.ts",
+    "chaos.ts": "examples/kv_chaos.ts",
+    "scenario.yaml": "examples/kv_scenario.yaml",
+  },
   ignored: ["network/"],
   scripts: { check: "tsc", start: "node start.ts", test: "node --test chaos.ts" },
   first: ["start"],

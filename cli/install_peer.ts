@@ -5,10 +5,10 @@ import { spawn } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { CommandFailure, messageOf } from "../node/command/failure.ts";
-import { OWN_RUNTIME } from "../node/command/paths.ts";
-import { homeOf, isInstalled, isPinned, PEERS_VARIABLE, type Peer, peersFolder, projectOf } from "../node/command/peers.ts";
-import { END_SIGNALS } from "../node/command/run.ts";
+import { CommandFailure, messageOf } from "../command/failure.ts";
+import { OWN_RUNTIME } from "../command/paths.ts";
+import { homeOf, isInstalled, isPinned, PEERS_VARIABLE, type Peer, peersFolder, projectOf } from "../command/peers.ts";
+import { END_SIGNALS } from "../command/run.ts";
 import { findNpm } from "../scripts/gate/npm.ts";
 
 const DEADLINE_MS = 30 * 60_000;

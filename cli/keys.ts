@@ -3,8 +3,8 @@
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { accountFromSeed, generateSeed } from "../client/index.ts";
-import { CommandFailure, messageOf, systemCodeOf } from "../node/command/failure.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
 import { assert } from "../types/assert.ts";
 import { toHex } from "../types/bytes.ts";
 

@@ -1,7 +1,7 @@
 /** Commands that are separate scripts. `before` is prepended to the user's arguments, and `options` is for shell completion. */
 
-import { HELP_GROUPS, type HelpGroup } from "../node/command/help_groups.ts";
-import type { OptionTable } from "../node/command/options.ts";
+import { HELP_GROUPS, type HelpGroup } from "../command/help_groups.ts";
+import type { OptionTable } from "../command/options.ts";
 
 export interface LargeCommand {
   readonly name: string;

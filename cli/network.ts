@@ -1,14 +1,14 @@
 /** `sealstone network init`: its options and help. `network_init.ts` does the work, and loads only when the command runs. */
 
 import { type Command, Option } from "commander";
-import type { Ending } from "../node/cli/commands.ts";
-import { FINALITY_OPTION } from "../node/command/finality_option.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { withOptions } from "../node/command/options.ts";
-import { REVISION_OPTION } from "../node/command/revision_option.ts";
+import { FINALITY_OPTION } from "../command/finality_option.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
+import { withOptions } from "../command/options.ts";
+import { REVISION_OPTION } from "../command/revision_option.ts";
+import type { Ending } from "../command/sdk/commands.ts";
+import { addOperatorCommands } from "../exchange/cli/operators/commands.ts";
 import { ENGINE_NAMES, TARGET_OPTIONS } from "../testnet/export/options.ts";
 import type { InitOptions } from "./network_init.ts";
-import { addOperatorCommands } from "./operators/commands.ts";
 
 export function addNetwork(program: Command, ending: Ending): void {
   const network = program

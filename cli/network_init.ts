@@ -1,22 +1,24 @@
 /** Creates a network for one operator: the validators' files by `writeDeployment`, and the accounts that the template leaves open. */
 
 import { randomBytes } from "node:crypto";
+import { CommandFailure, usageFailure } from "../command/failure.ts";
+import { finalityChoiceOf } from "../command/finality_option.ts";
+import { isLoopback } from "../command/hosts.ts";
+import type { OptionValues } from "../command/options.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
+import { revisionChoiceOf } from "../command/revision_option.ts";
+import { warn } from "../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { warn } from "../node/cli/outcome.ts";
-import { CommandFailure, usageFailure } from "../node/command/failure.ts";
-import { finalityChoiceOf } from "../node/command/finality_option.ts";
-import { isLoopback } from "../node/command/hosts.ts";
-import type { OptionValues } from "../node/command/options.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
-import { revisionChoiceOf } from "../node/command/revision_option.ts";
+import { type FoundedVenue, foundingModulesOf, foundVenue } from "../exchange/cli/network_venue.ts";
+import { markets as marketsApi } from "../exchange/types/markets/declaration.ts";
+import { requireRevision, venueGenesisOf } from "../exchange/venue_file/genesis.ts";
+import type { Venue } from "../exchange/venue_file/venue.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
 import { type GenesisTemplate, genesisTemplateSchema, readTemplate } from "../node/config/genesis_template.ts";
 import type { PlannableEntry } from "../node/config/named_modules.ts";
 import { withLatestVersions } from "../node/config/template_modules.ts";
 import { createGenesis } from "../node/operator/new_genesis.ts";
-import { requireRevision, venueGenesisOf } from "../node/venue_file/genesis.ts";
-import type { Venue } from "../node/venue_file/venue.ts";
 import { writeDeployment } from "../testnet/export/deployment.ts";
 import {
   APPLICATION_NOT_COPIED,
@@ -28,13 +30,11 @@ import {
 } from "../testnet/export/options.ts";
 import { toHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
-import { markets as marketsApi } from "../types/markets/declaration.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
 import { isModuleAccountId } from "../types/modules/table_layout.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
 import { roundTripMsOf } from "./network_timing.ts";
-import { type FoundedVenue, foundingModulesOf, foundVenue } from "./network_venue.ts";
 
 export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port" | "full-hosts"> {
   readonly fullHosts?: string;

@@ -2,10 +2,10 @@
 
 import { join } from "node:path";
 import { quoted } from "../chaos/modules/choice_options.ts";
-import { isLoopback } from "../node/command/hosts.ts";
-import { manualPath } from "../node/command/paths.ts";
-import { formatTable } from "../node/command/result.ts";
-import { ISSUER } from "../node/venue_file/core_schema.ts";
+import { isLoopback } from "../command/hosts.ts";
+import { manualPath } from "../command/paths.ts";
+import { formatTable } from "../command/result.ts";
+import { ISSUER } from "../exchange/venue_file/core_schema.ts";
 import { startHint } from "../testnet/export/deployment.ts";
 import type { EngineName } from "../testnet/export/options.ts";
 import { nameOfValidator } from "../testnet/export/parts.ts";

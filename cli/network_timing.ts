@@ -1,8 +1,8 @@
 /** The option `--round-trip` of `network init`, and what that command says about the distance that a chain's timing suits. */
 
+import { parseDuration } from "../command/duration.ts";
+import { usageFailure } from "../command/failure.ts";
 import { NEAR_ROUND_TRIP_MS, PLANNED_ROUND_TRIP_MS_MAX } from "../consensus/distance.ts";
-import { parseDuration } from "../node/command/duration.ts";
-import { usageFailure } from "../node/command/failure.ts";
 
 /** Throws CommandFailure "usage". */
 export function roundTripMsOf(text: string | undefined): number | undefined {

@@ -3,16 +3,16 @@
 
 import type { Command } from "commander";
 import type { Receipt } from "../client/index.ts";
-import { type PacketChoice, withPacketOptions } from "../modules/bridges/commands/options.ts";
-import { payOverBridge } from "../modules/bridges/commands/packets.ts";
-import { amountFieldsOf } from "../node/cli/amount_fields.ts";
-import { clientOf, executed, orFail, printable, withTrustOptions } from "../node/cli/client.ts";
-import type { Ending } from "../node/cli/commands.ts";
-import { warn } from "../node/cli/outcome.ts";
-import { fromOption, readSigner, resolveAccount } from "../node/cli/testnet_account.ts";
-import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { integerOf } from "../node/command/options.ts";
-import { formatTable, printResult } from "../node/command/result.ts";
+import { EXIT_CODES, usageFailure } from "../command/failure.ts";
+import { integerOf } from "../command/options.ts";
+import { formatTable, printResult } from "../command/result.ts";
+import { amountFieldsOf } from "../command/sdk/amount_fields.ts";
+import { clientOf, executed, orFail, printable, withTrustOptions } from "../command/sdk/client.ts";
+import type { Ending } from "../command/sdk/commands.ts";
+import { warn } from "../command/sdk/outcome.ts";
+import { fromOption, readSigner, resolveAccount } from "../command/sdk/testnet_account.ts";
+import { type PacketChoice, withPacketOptions } from "../exchange/modules/bridges/commands/options.ts";
+import { payOverBridge } from "../exchange/modules/bridges/commands/packets.ts";
 
 interface PayOptions extends Omit<PacketChoice, "bridge"> {
   readonly bridge?: string;

@@ -3,19 +3,8 @@
 import process from "node:process";
 import tab from "@bomb.sh/tab/commander";
 import { Command, CommanderError, Option } from "commander";
-import { MODULES } from "../modules/index.ts";
-import {
-  addTable,
-  type EarlierNames,
-  type Ending,
-  examplesOf,
-  loadCommands,
-  type ModuleCommands,
-  withCurrentName,
-} from "../node/cli/commands.ts";
-import { findNode } from "../node/cli/node_option.ts";
-import { EXIT_CODES } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
+import { EXIT_CODES } from "../command/failure.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
 import {
   examplesText,
   helpWidthOf,
@@ -24,28 +13,39 @@ import {
   watchRepeats,
   withOptions,
   withoutPasswords,
-} from "../node/command/options.ts";
-import { manualPath } from "../node/command/paths.ts";
-import { chooseFormat } from "../node/command/result.ts";
+} from "../command/options.ts";
+import { manualPath } from "../command/paths.ts";
+import { chooseFormat } from "../command/result.ts";
+import {
+  addTable,
+  type EarlierNames,
+  type Ending,
+  examplesOf,
+  loadCommands,
+  type ModuleCommands,
+  withCurrentName,
+} from "../command/sdk/commands.ts";
+import { findNode } from "../command/sdk/node_option.ts";
+import { addFix } from "../exchange/cli/fix.ts";
+import { HYPERLIQUID_COMMANDS } from "../exchange/cli/hyperliquid.ts";
+import { INDEX_COMMANDS } from "../exchange/cli/indexer.ts";
+import { MAKER_COMMANDS } from "../exchange/cli/maker.ts";
+import { addRoles } from "../exchange/cli/roles.ts";
+import { addSite } from "../exchange/cli/site.ts";
+import { MODULES } from "../modules/index.ts";
 import { softwareVersion } from "../node/rpc/software.ts";
 import { addBalance } from "./balance.ts";
 import { addCheckpoint } from "./checkpoint.ts";
 import { EXAMPLES } from "./examples.ts";
 import { addFaucet } from "./faucet.ts";
-import { addFix } from "./fix.ts";
-import { HYPERLIQUID_COMMANDS } from "./hyperliquid.ts";
-import { INDEX_COMMANDS } from "./indexer.ts";
 import { addInit } from "./init.ts";
 import { addInstall } from "./install.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
-import { MAKER_COMMANDS } from "./maker.ts";
 import { addModule } from "./module.ts";
 import { addNetwork } from "./network.ts";
 import { addPay } from "./pay.ts";
 import { addQuery } from "./query.ts";
-import { addRoles } from "./roles.ts";
-import { addSite } from "./site.ts";
 import { addStore } from "./store.ts";
 import { addUpgrade } from "./upgrade.ts";
 import { addWatch } from "./watch.ts";

@@ -2,12 +2,12 @@
 
 import { Argument, type Command } from "commander";
 import { type AccountId, verifyAccount } from "../client/index.ts";
-import { parseAccount } from "../node/cli/account.ts";
-import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../node/cli/node_option.ts";
-import { CommandFailure } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { integerOf } from "../node/command/options.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
+import { CommandFailure } from "../command/failure.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
+import { integerOf } from "../command/options.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
+import { parseAccount } from "../command/sdk/account.ts";
+import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../command/sdk/node_option.ts";
 import { describeStatus } from "./status_text.ts";
 
 /** For each subject of a query, the argument that it needs and the node's route. */

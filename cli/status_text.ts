@@ -1,6 +1,6 @@
 /** A node's status for people. The JSON has far more, such as histograms. */
 
-import { formatTable } from "../node/command/result.ts";
+import { formatTable } from "../command/result.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import { type signerStatus, statusRoute, type Voting } from "../types/rpc/status.ts";
 import { type Infer, select } from "../types/schema/index.ts";

@@ -1,10 +1,10 @@
 /** `sealstone store`: inspects a data directory, checks it, backs it up while its node runs, and restores a backup. */
 
 import type { Command } from "commander";
+import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
+import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
 import { MODULES } from "../modules/index.ts";
-import { CommandFailure, messageOf, systemCodeOf } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { formatTable, type JsonChoice, printResult } from "../node/command/result.ts";
 import { openFailure } from "../node/driver/store_errors.ts";
 import { loadNodeParts } from "../node/modules/host.ts";
 import { copyStore, restoreStore } from "../storage/copying.ts";

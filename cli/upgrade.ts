@@ -1,16 +1,17 @@
 /** `sealstone upgrade plan|sign|submit|show`: validators sign a plan with their key files, and anybody submits it (docs/operate/upgrades.md). */
 
 import type { Command } from "commander";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../command/failure.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
+import { clientOf, executed, orFail, printable } from "../command/sdk/client.ts";
+import type { Ending, ModuleCommands } from "../command/sdk/commands.ts";
+import { type NodeChoice, nodeOption } from "../command/sdk/node_option.ts";
+import { warn } from "../command/sdk/outcome.ts";
+import { fromOption, readSigner } from "../command/sdk/testnet_account.ts";
+import type { VenuePlanOptions } from "../exchange/cli/venue_plan/index.ts";
 import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../modules/index.ts";
-import { clientOf, executed, orFail, printable } from "../node/cli/client.ts";
-import type { Ending, ModuleCommands } from "../node/cli/commands.ts";
-import { type NodeChoice, nodeOption } from "../node/cli/node_option.ts";
-import { warn } from "../node/cli/outcome.ts";
-import { fromOption, readSigner } from "../node/cli/testnet_account.ts";
-import { CommandFailure, EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
 import { type PlannableModule, plannableOf } from "../node/config/named_modules.ts";
 import { withApplication } from "../node/modules/application_file.ts";
 import { planOperations, type SignedPlan } from "../types/modules/upgrade_plan.ts";
@@ -25,7 +26,6 @@ import { leftBehindOf, raisesOf, replacementText } from "./upgrade_raises.ts";
 import { fetchReplacedTables, replacedTablesText, requireSafeReplacements } from "./upgrade_replacements.ts";
 import { type SignOptions, signPlan } from "./upgrade_sign.ts";
 import { hintText, planText, trialText, upgradesText } from "./upgrade_text.ts";
-import type { VenuePlanOptions } from "./venue_plan/index.ts";
 
 interface PlanOptions extends JsonChoice {
   readonly application?: string;
@@ -104,7 +104,7 @@ async function runPlan(
   if (venue !== undefined) {
     if (options.latest === true) throw usageFailure("give --latest or --venue, not both");
     if (names.length > 0) throw usageFailure("name modules or give --venue, not both");
-    return orFail((await import("./venue_plan/index.ts")).planVenue({ ...options, venue }));
+    return orFail((await import("../exchange/cli/venue_plan/index.ts")).planVenue({ ...options, venue }));
   }
   if (options.network !== undefined || options.writeFiles === true) throw usageFailure("--network and --write-files go with --venue");
   if (options.latest === true)

@@ -2,9 +2,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRouteCaller } from "../client/route_caller.ts";
-import { oracles } from "../modules/oracles/api.ts";
-import { clientOf, succeeded } from "../node/cli/client.ts";
-import { answered, baseUrlOf, type NodeChoice, rpcOf } from "../node/cli/node_option.ts";
+import { clientOf, succeeded } from "../command/sdk/client.ts";
+import { answered, baseUrlOf, type NodeChoice, rpcOf } from "../command/sdk/node_option.ts";
+import { oracles } from "../exchange/modules/oracles/api.ts";
 import type { PlanNames } from "../node/config/plan_names.ts";
 import { type SignedPlan, signedPlanCodec } from "../types/modules/upgrade_plan.ts";
 import { type ModulesResponse, planCheckRoute } from "../types/rpc/module_routes.ts";

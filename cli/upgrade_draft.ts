@@ -1,9 +1,9 @@
 /** `sealstone upgrade plan`: drafts the plan that activates modules or changes their parameters, from what a node says about its chain. */
 
-import type { ModuleCommands } from "../node/cli/commands.ts";
-import { answered, type NodeChoice, rpcOf } from "../node/cli/node_option.ts";
-import { usageFailure } from "../node/command/failure.ts";
-import { integerOf } from "../node/command/options.ts";
+import { usageFailure } from "../command/failure.ts";
+import { integerOf } from "../command/options.ts";
+import type { ModuleCommands } from "../command/sdk/commands.ts";
+import { answered, type NodeChoice, rpcOf } from "../command/sdk/node_option.ts";
 import { hasEarlierDefaults } from "../node/config/genesis_revision.ts";
 import type { PlannableModule } from "../node/config/named_modules.ts";
 import { defaultParametersOf, type PlanTerms, planTermsOf } from "../node/config/plan_defaults.ts";

@@ -2,10 +2,10 @@
 
 import { writeFileSync } from "node:fs";
 import * as z from "zod";
+import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../command/failure.ts";
 import { verifyEd25519 } from "../crypto/ed25519_sodium.ts";
 import { sha256 } from "../crypto/hashes.ts";
 import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
-import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../node/command/failure.ts";
 import { describeIssues } from "../node/config/json_file.ts";
 import { readJson } from "../node/config/json_text.ts";
 import { integer, namedModulesSchemaOf, type PlannableModule, strict } from "../node/config/named_modules.ts";

@@ -1,9 +1,9 @@
 /** UP16 `sealstone upgrade plan --latest`: drafts the plan that brings a chain up to date, and says what it changes. */
 
-import type { NodeChoice } from "../node/cli/node_option.ts";
-import { versionOf } from "../node/cli/venue_changes.ts";
-import { usageFailure } from "../node/command/failure.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
+import { usageFailure } from "../command/failure.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
+import type { NodeChoice } from "../command/sdk/node_option.ts";
+import { versionOf } from "../exchange/command/sdk/venue_changes.ts";
 import { encodeModules } from "../node/config/named_modules.ts";
 import { NO_NAMES } from "../node/config/plan_names.ts";
 import { baseVersionOf } from "../types/modules/base_version.ts";

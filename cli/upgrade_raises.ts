@@ -1,8 +1,8 @@
 /** UP16: what separates a chain from the latest revision and versions of this release, and how to tell its operators. */
 
+import type { ModuleCommands } from "../command/sdk/commands.ts";
 import { declarationHashOf } from "../crypto/table_proof.ts";
 import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
-import type { ModuleCommands } from "../node/cli/commands.ts";
 import type { PlannableModule } from "../node/config/named_modules.ts";
 import { VERSIONS_ADVICE } from "../node/operator/revision_text.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";

@@ -1,10 +1,10 @@
 /** UP18, UP19 in `sealstone upgrade`: refuses a version that loses rows or numbers unnamed, and lists the rows that a plan deletes. */
 
 import { createRouteCaller } from "../client/route_caller.ts";
+import { usageFailure } from "../command/failure.ts";
+import { printable } from "../command/sdk/client.ts";
+import { answered, baseUrlOf, type NodeChoice } from "../command/sdk/node_option.ts";
 import { findKnown, withAllVersions } from "../ledger/upgrades/known_modules.ts";
-import { printable } from "../node/cli/client.ts";
-import { answered, baseUrlOf, type NodeChoice } from "../node/cli/node_option.ts";
-import { usageFailure } from "../node/command/failure.ts";
 import type { ModuleApi, TableFate } from "../types/modules/declaration.ts";
 import {
   droppedVersionText,

@@ -2,14 +2,14 @@
 
 import { isIPv6 } from "node:net";
 import process from "node:process";
+import { CommandFailure, usageFailure } from "../command/failure.ts";
+import { installCommandOf, missingPeersOf } from "../command/peers.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
+import { printable } from "../command/sdk/client.ts";
+import { nameOf } from "../command/sdk/node_option.ts";
+import { warn } from "../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { printable } from "../node/cli/client.ts";
-import { nameOf } from "../node/cli/node_option.ts";
-import { warn } from "../node/cli/outcome.ts";
-import { CommandFailure, usageFailure } from "../node/command/failure.ts";
-import { installCommandOf, missingPeersOf } from "../node/command/peers.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
 import { type NodeConfig, PASSPHRASE_ENV, readConfig } from "../node/config/config.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
 import { readKeyFile } from "../node/config/key_store.ts";

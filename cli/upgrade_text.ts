@@ -1,6 +1,6 @@
 /** Upgrade plans for people. Operators sign what they read here, so a plan shows all its parameters. */
 
-import { describeValue } from "../node/command/result.ts";
+import { describeValue } from "../command/result.ts";
 import type { ModulesResponse } from "../types/rpc/module_routes.ts";
 import type { Trial } from "./upgrade_check.ts";
 import type { DraftHint } from "./upgrade_draft.ts";

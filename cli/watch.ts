@@ -3,9 +3,9 @@
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
-import { answered, fetchJson, type NodeChoice, nodeOption, readAs, rpcOf } from "../node/cli/node_option.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { integerOf } from "../node/command/options.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
+import { integerOf } from "../command/options.ts";
+import { answered, fetchJson, type NodeChoice, nodeOption, readAs, rpcOf } from "../command/sdk/node_option.ts";
 import { blocksRoute } from "../types/rpc/chain.ts";
 import { select } from "../types/schema/index.ts";
 

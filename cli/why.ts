@@ -2,11 +2,11 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
-import type { Ending } from "../node/cli/commands.ts";
-import { fetchAs, fetchJson, type NodeChoice, nodeOption } from "../node/cli/node_option.ts";
-import { EXIT_CODES } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { type JsonChoice, printResult } from "../node/command/result.ts";
+import { EXIT_CODES } from "../command/failure.ts";
+import { HELP_GROUPS } from "../command/help_groups.ts";
+import { type JsonChoice, printResult } from "../command/result.ts";
+import type { Ending } from "../command/sdk/commands.ts";
+import { fetchAs, fetchJson, type NodeChoice, nodeOption } from "../command/sdk/node_option.ts";
 import { statusRoute } from "../types/rpc/status.ts";
 import { viewsRoute } from "../types/rpc/views.ts";
 import { type Infer, select } from "../types/schema/index.ts";

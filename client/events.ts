@@ -2,8 +2,9 @@
  *  if one works, and otherwise server-sent events. A broken connection resumes where it broke. Only the certificates can be verified; the
  *  rest is taken on trust. */
 
+import { type DepthChange, depthChangeOf, type MarketChange, marketChangeOf } from "../exchange/client/market_answers.ts";
+import { rankOfTrigger, type TriggerChange, triggerChange } from "../exchange/types/markets/trigger_change.ts";
 import type { AccountId, Height } from "../types/ids.ts";
-import { rankOfTrigger, type TriggerChange, triggerChange } from "../types/markets/trigger_change.ts";
 import { chainEvent } from "../types/rpc/events.ts";
 import { type Infer, select } from "../types/schema/index.ts";
 import { type EventConnection, openSocket, openStream } from "./event_connections.ts";
@@ -22,7 +23,6 @@ import {
 } from "./http.ts";
 import { integerOf, type JsonObject, objectOf } from "./json.ts";
 import { runtimeFetch } from "./loopback.ts";
-import { type DepthChange, depthChangeOf, type MarketChange, marketChangeOf } from "./market_answers.ts";
 import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
 import { NodeProgress } from "./node_progress.ts";
 

@@ -1,6 +1,7 @@
 /** The RPC of one node, a validator's or a builder's. Every call resolves to its value or to a failure, and none is retried (CL5). */
 
 import "./codecs.ts";
+import { createMarketRpc, type MarketRpc } from "../exchange/client/market_rpc.ts";
 import { type ForecastResponse, type ForecastSeries, forecastRoute } from "../types/fees/forecast.ts";
 import { type FeeQuote, feesRoute } from "../types/fees/routes.ts";
 import type { AccountId, BundleId, Epoch, Height, TransactionHash } from "../types/ids.ts";
@@ -41,7 +42,6 @@ import { type HistoryPage, historyPageOf } from "./history.ts";
 import type { Answer, RequestBody } from "./http.ts";
 import { objectOf } from "./json.ts";
 import { type LinkOffer, linkOffers } from "./links/offer.ts";
-import { createMarketRpc, type MarketRpc } from "./market_rpc.ts";
 import { handOutNonces } from "./nonces.ts";
 import { type CallRoute, callPath, createRouteCaller, type RpcOptions } from "./route_caller.ts";
 import { gatherSubmissions } from "./submissions.ts";

@@ -3,6 +3,7 @@
  *  Taking one copies nothing: a page is put together when it is read. */
 
 import { hashPair } from "../crypto/hashes.ts";
+import { SHARDS_MAX } from "../exchange/types/shards/limits.ts";
 import type { ChunkName, EpochDigests, SnapshotPlan, StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { bytesEqual, toHex } from "../types/bytes.ts";
@@ -10,7 +11,6 @@ import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
 import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
-import { SHARDS_MAX } from "../types/shards/limits.ts";
 import { bytesOfChunk, type Chunk } from "../types/sync/chunk.ts";
 import { readInteger } from "./bank/amounts.ts";
 import { LedgerState, type StateOptions } from "./ledger_state.ts";

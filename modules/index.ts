@@ -2,39 +2,39 @@
  *  lazily, so a program loads only what it uses. */
 
 import type { SimulatorModuleEntry } from "../chaos/module_sim.ts";
-import type { CommandsEntry } from "../node/cli/commands.ts";
-import type { ChangesEntry } from "../node/cli/venue_changes.ts";
+import type { CommandsEntry } from "../command/sdk/commands.ts";
+import type { ChangesEntry } from "../exchange/command/sdk/venue_changes.ts";
+import { blobs } from "../exchange/modules/blobs/api.ts";
+import { bridges } from "../exchange/modules/bridges/api.ts";
+import { channels } from "../exchange/modules/channels/api.ts";
+import { custody } from "../exchange/modules/custody/api.ts";
+import { guards } from "../exchange/modules/guards/api.ts";
+import { hidden, hiddenV1 } from "../exchange/modules/hidden/api.ts";
+import { lending } from "../exchange/modules/lending/api.ts";
+import { margin } from "../exchange/modules/margin/api.ts";
+import { markets } from "../exchange/modules/markets/api.ts";
+import { options } from "../exchange/modules/options/api.ts";
+import { oracles } from "../exchange/modules/oracles/api.ts";
+import { programs } from "../exchange/modules/programs/api.ts";
+import { rollups } from "../exchange/modules/rollups/api.ts";
+import { settlement } from "../exchange/modules/settlement/api.ts";
+import { shards } from "../exchange/modules/shards/api.ts";
+import { statements } from "../exchange/modules/statements/api.ts";
+import { validity, validityV1 } from "../exchange/modules/validity/api.ts";
+import { venue } from "../exchange/modules/venue/api.ts";
+import type { VenueModuleEntry } from "../exchange/venue_file/venue.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
-import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
 import type { TestnetModuleEntry } from "../testnet/modules/module_testnet.ts";
 import type { ChaosEntry } from "../testnet/scenarios/process_scenarios/all.ts";
-import { blobs } from "./blobs/api.ts";
-import { bridges } from "./bridges/api.ts";
 import { builders } from "./builders/api.ts";
-import { channels } from "./channels/api.ts";
-import { custody } from "./custody/api.ts";
 import { fastFinality } from "./fast_finality/api.ts";
 import { fees } from "./fees/api.ts";
-import { guards } from "./guards/api.ts";
-import { hidden, hiddenV1 } from "./hidden/api.ts";
-import { lending } from "./lending/api.ts";
-import { margin } from "./margin/api.ts";
-import { markets } from "./markets/api.ts";
 import { members } from "./members/api.ts";
 import { namespaces } from "./namespaces/api.ts";
-import { options } from "./options/api.ts";
-import { oracles } from "./oracles/api.ts";
-import { programs } from "./programs/api.ts";
 import { rekey } from "./rekey/api.ts";
 import { rent } from "./rent/api.ts";
 import { REVISION_MODULES, revision } from "./revision/api.ts";
-import { rollups } from "./rollups/api.ts";
-import { settlement } from "./settlement/api.ts";
-import { shards } from "./shards/api.ts";
-import { statements } from "./statements/api.ts";
 import { symbols } from "./symbols/api.ts";
-import { validity, validityV1 } from "./validity/api.ts";
-import { venue } from "./venue/api.ts";
 
 export type ModuleEntry = NodeModuleEntry &
   CommandsEntry &
@@ -47,14 +47,14 @@ export type ModuleEntry = NodeModuleEntry &
 export const MODULES: readonly ModuleEntry[] = [
   {
     api: markets,
-    state: () => import("./markets/state/index.ts"),
-    node: () => import("./markets/node/index.ts"),
-    history: () => import("./markets/node/keeper.ts"),
-    sim: () => import("./markets/sim/index.ts"),
-    testnet: () => import("./markets/sim/testnet/index.ts"),
-    commands: () => import("./markets/commands/index.ts"),
-    changes: () => import("./markets/commands/venue_changes.ts"),
-    section: () => import("./markets/commands/venue_section.ts"),
+    state: () => import("../exchange/modules/markets/state/index.ts"),
+    node: () => import("../exchange/modules/markets/node/index.ts"),
+    history: () => import("../exchange/modules/markets/node/keeper.ts"),
+    sim: () => import("../exchange/modules/markets/sim/index.ts"),
+    testnet: () => import("../exchange/modules/markets/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/markets/commands/index.ts"),
+    changes: () => import("../exchange/modules/markets/commands/venue_changes.ts"),
+    section: () => import("../exchange/modules/markets/commands/venue_section.ts"),
   },
   {
     api: members,
@@ -62,7 +62,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./members/node.ts"),
     sim: () => import("./members/sim/index.ts"),
     commands: () => import("./members/commands/index.ts"),
-    changes: () => import("./members/commands/venue_changes.ts"),
+    changes: () => import("../exchange/venue_file/modules/members_changes.ts"),
   },
   {
     api: builders,
@@ -70,7 +70,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./builders/node.ts"),
     sim: () => import("./builders/sim/index.ts"),
     commands: () => import("./builders/commands/index.ts"),
-    changes: () => import("./builders/commands/venue_changes.ts"),
+    changes: () => import("../exchange/venue_file/modules/builders_changes.ts"),
   },
   {
     api: symbols,
@@ -79,66 +79,66 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./symbols/sim/index.ts"),
     testnet: () => import("./symbols/sim/testnet/index.ts"),
     commands: () => import("./symbols/commands/index.ts"),
-    changes: () => import("./symbols/commands/venue_changes.ts"),
-    section: () => import("./symbols/commands/venue_section.ts"),
+    changes: () => import("../exchange/venue_file/modules/symbols_changes.ts"),
+    section: () => import("../exchange/venue_file/modules/symbols_section.ts"),
   },
   {
     api: venue,
-    state: () => import("./venue/state/index.ts"),
-    node: () => import("./venue/node.ts"),
-    sim: () => import("./venue/sim/index.ts"),
-    testnet: () => import("./venue/sim/testnet/index.ts"),
-    commands: () => import("./venue/commands/index.ts"),
-    changes: () => import("./venue/commands/venue_changes.ts"),
-    section: () => import("./venue/commands/venue_section.ts"),
+    state: () => import("../exchange/modules/venue/state/index.ts"),
+    node: () => import("../exchange/modules/venue/node.ts"),
+    sim: () => import("../exchange/modules/venue/sim/index.ts"),
+    testnet: () => import("../exchange/modules/venue/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/venue/commands/index.ts"),
+    changes: () => import("../exchange/modules/venue/commands/venue_changes.ts"),
+    section: () => import("../exchange/modules/venue/commands/venue_section.ts"),
   },
   {
     api: oracles,
-    state: () => import("./oracles/state/index.ts"),
-    node: () => import("./oracles/node/index.ts"),
-    sim: () => import("./oracles/sim/index.ts"),
-    testnet: () => import("./oracles/sim/testnet/index.ts"),
-    commands: () => import("./oracles/commands/index.ts"),
-    changes: () => import("./oracles/commands/venue_changes.ts"),
-    section: () => import("./oracles/commands/venue_section.ts"),
+    state: () => import("../exchange/modules/oracles/state/index.ts"),
+    node: () => import("../exchange/modules/oracles/node/index.ts"),
+    sim: () => import("../exchange/modules/oracles/sim/index.ts"),
+    testnet: () => import("../exchange/modules/oracles/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/oracles/commands/index.ts"),
+    changes: () => import("../exchange/modules/oracles/commands/venue_changes.ts"),
+    section: () => import("../exchange/modules/oracles/commands/venue_section.ts"),
   },
   {
     api: margin,
-    state: () => import("./margin/state/index.ts"),
-    sim: () => import("./margin/sim/index.ts"),
-    node: () => import("./margin/node/index.ts"),
-    history: () => import("./margin/node/keeper.ts"),
-    testnet: () => import("./margin/sim/testnet/index.ts"),
-    commands: () => import("./margin/commands/index.ts"),
-    changes: () => import("./margin/commands/venue_changes.ts"),
-    section: () => import("./margin/commands/venue_section.ts"),
+    state: () => import("../exchange/modules/margin/state/index.ts"),
+    sim: () => import("../exchange/modules/margin/sim/index.ts"),
+    node: () => import("../exchange/modules/margin/node/index.ts"),
+    history: () => import("../exchange/modules/margin/node/keeper.ts"),
+    testnet: () => import("../exchange/modules/margin/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/margin/commands/index.ts"),
+    changes: () => import("../exchange/modules/margin/commands/venue_changes.ts"),
+    section: () => import("../exchange/modules/margin/commands/venue_section.ts"),
   },
   {
     api: options,
-    state: () => import("./options/state/index.ts"),
-    node: () => import("./options/node.ts"),
-    testnet: () => import("./options/sim/testnet/index.ts"),
-    commands: () => import("./options/commands/index.ts"),
-    sim: () => import("./options/sim/index.ts"),
+    state: () => import("../exchange/modules/options/state/index.ts"),
+    node: () => import("../exchange/modules/options/node.ts"),
+    testnet: () => import("../exchange/modules/options/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/options/commands/index.ts"),
+    sim: () => import("../exchange/modules/options/sim/index.ts"),
   },
   {
     api: lending,
-    state: () => import("./lending/state/index.ts"),
-    node: () => import("./lending/node.ts"),
-    sim: () => import("./lending/sim/index.ts"),
-    testnet: () => import("./lending/sim/testnet/index.ts"),
-    commands: () => import("./lending/commands/index.ts"),
-    changes: () => import("./lending/commands/venue_changes.ts"),
+    state: () => import("../exchange/modules/lending/state/index.ts"),
+    node: () => import("../exchange/modules/lending/node.ts"),
+    sim: () => import("../exchange/modules/lending/sim/index.ts"),
+    testnet: () => import("../exchange/modules/lending/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/lending/commands/index.ts"),
+    changes: () => import("../exchange/modules/lending/commands/venue_changes.ts"),
   },
   {
     api: guards,
-    state: () => import("./guards/state/index.ts"),
-    node: () => import("./guards/node.ts"),
-    sim: () => import("./guards/sim/index.ts"),
-    testnet: () => import("./guards/sim/testnet/index.ts"),
-    commands: () => import("./guards/commands/index.ts"),
-    changes: () => import("./guards/commands/venue_changes.ts"),
-    section: () => import("./guards/commands/venue_section.ts"),
+    state: () => import("../exchange/modules/guards/state/index.ts"),
+    node: () => import("../exchange/modules/guards/node.ts"),
+    sim: () => import("../exchange/modules/guards/sim/index.ts"),
+    testnet: () => import("../exchange/modules/guards/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/guards/commands/index.ts"),
+    changes: () => import("../exchange/modules/guards/commands/venue_changes.ts"),
+    section: () => import("../exchange/modules/guards/commands/venue_section.ts"),
   },
   {
     api: rent,
@@ -157,16 +157,16 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./fees/sim/testnet/index.ts"),
     chaos: () => import("./fees/sim/testnet/chaos.ts"),
     commands: () => import("./fees/commands/index.ts"),
-    changes: () => import("./fees/commands/venue_changes.ts"),
-    section: () => import("./fees/commands/venue_section.ts"),
+    changes: () => import("../exchange/venue_file/modules/fees_changes.ts"),
+    section: () => import("../exchange/venue_file/modules/fees_section.ts"),
   },
   {
     api: settlement,
-    state: () => import("./settlement/state/index.ts"),
-    node: () => import("./settlement/node.ts"),
-    sim: () => import("./settlement/sim/index.ts"),
-    testnet: () => import("./settlement/sim/testnet/index.ts"),
-    commands: () => import("./settlement/commands/index.ts"),
+    state: () => import("../exchange/modules/settlement/state/index.ts"),
+    node: () => import("../exchange/modules/settlement/node.ts"),
+    sim: () => import("../exchange/modules/settlement/sim/index.ts"),
+    testnet: () => import("../exchange/modules/settlement/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/settlement/commands/index.ts"),
   },
   {
     api: namespaces,
@@ -179,102 +179,110 @@ export const MODULES: readonly ModuleEntry[] = [
   },
   {
     api: statements,
-    state: () => import("./statements/state/index.ts"),
-    node: () => import("./statements/node.ts"),
-    sim: () => import("./statements/sim/index.ts"),
-    testnet: () => import("./statements/sim/testnet/index.ts"),
-    commands: () => import("./statements/commands/index.ts"),
+    state: () => import("../exchange/modules/statements/state/index.ts"),
+    node: () => import("../exchange/modules/statements/node.ts"),
+    sim: () => import("../exchange/modules/statements/sim/index.ts"),
+    testnet: () => import("../exchange/modules/statements/sim/testnet/index.ts"),
+    commands: () => import("../exchange/modules/statements/commands/index.ts"),
   },
   {
     api: bridges,
-    state: () => import("./bridges/state/index.ts"),
-    sim: () => import("./bridges/sim/index.ts"),
-    testnet: () => import("./bridges/sim/testnet/index.ts"),
-    node: () => import("./bridges/node/index.ts"),
-    commands: () => import("./bridges/commands/index.ts"),
+    state: () => import("../exchange/modules/bridges/state/index.ts"),
+    sim: () => import("../exchange/modules/bridges/sim/index.ts"),
+    testnet: () => import("../exchange/modules/bridges/sim/testnet/index.ts"),
+    node: () => import("../exchange/modules/bridges/node/index.ts"),
+    commands: () => import("../exchange/modules/bridges/commands/index.ts"),
   },
   {
     api: blobs,
-    state: () => import("./blobs/state/index.ts"),
-    node: () => import("./blobs/node/index.ts"),
-    sim: () => import("./blobs/sim/index.ts"),
-    testnet: () => import("./blobs/sim/testnet/index.ts"),
-    chaos: () => import("./blobs/sim/testnet/chaos.ts"),
-    commands: () => import("./blobs/commands.ts"),
+    state: () => import("../exchange/modules/blobs/state/index.ts"),
+    node: () => import("../exchange/modules/blobs/node/index.ts"),
+    sim: () => import("../exchange/modules/blobs/sim/index.ts"),
+    testnet: () => import("../exchange/modules/blobs/sim/testnet/index.ts"),
+    chaos: () => import("../exchange/modules/blobs/sim/testnet/chaos.ts"),
+    commands: () => import("../exchange/modules/blobs/commands.ts"),
   },
   {
     api: shards,
-    state: () => import("./shards/state/index.ts"),
-    sim: () => import("./shards/sim/index.ts"),
-    node: () => import("./shards/node/index.ts"),
-    testnet: () => import("./shards/sim/testnet/index.ts"),
-    chaos: () => import("./shards/sim/testnet/chaos.ts"),
-    commands: () => import("./shards/commands/index.ts"),
+    state: () => import("../exchange/modules/shards/state/index.ts"),
+    sim: () => import("../exchange/modules/shards/sim/index.ts"),
+    node: () => import("../exchange/modules/shards/node/index.ts"),
+    testnet: () => import("../exchange/modules/shards/sim/testnet/index.ts"),
+    chaos: () => import("../exchange/modules/shards/sim/testnet/chaos.ts"),
+    commands: () => import("../exchange/modules/shards/commands/index.ts"),
   },
   {
     api: programs,
-    state: () => import("./programs/state/index.ts"),
-    sim: () => import("./programs/sim/index.ts"),
-    testnet: () => import("./programs/sim/testnet/index.ts"),
-    chaos: () => import("./programs/sim/testnet/chaos.ts"),
-    commands: () => import("./programs/commands/index.ts"),
+    state: () => import("../exchange/modules/programs/state/index.ts"),
+    sim: () => import("../exchange/modules/programs/sim/index.ts"),
+    testnet: () => import("../exchange/modules/programs/sim/testnet/index.ts"),
+    chaos: () => import("../exchange/modules/programs/sim/testnet/chaos.ts"),
+    commands: () => import("../exchange/modules/programs/commands/index.ts"),
   },
   {
     api: channels,
-    state: () => import("./channels/state/index.ts"),
-    sim: () => import("./channels/sim/index.ts"),
-    testnet: () => import("./channels/sim/testnet/index.ts"),
-    chaos: () => import("./channels/sim/testnet/chaos.ts"),
-    commands: () => import("./channels/commands/index.ts"),
+    state: () => import("../exchange/modules/channels/state/index.ts"),
+    sim: () => import("../exchange/modules/channels/sim/index.ts"),
+    testnet: () => import("../exchange/modules/channels/sim/testnet/index.ts"),
+    chaos: () => import("../exchange/modules/channels/sim/testnet/chaos.ts"),
+    commands: () => import("../exchange/modules/channels/commands/index.ts"),
   },
   {
     api: rollups,
-    state: () => import("./rollups/state/index.ts"),
-    node: () => import("./rollups/node/index.ts"),
-    history: () => import("./rollups/node/keeper.ts"),
-    sim: () => import("./rollups/sim/index.ts"),
-    testnet: () => import("./rollups/sim/testnet/index.ts"),
-    chaos: () => import("./rollups/sim/testnet/chaos.ts"),
-    commands: () => import("./rollups/commands/index.ts"),
+    state: () => import("../exchange/modules/rollups/state/index.ts"),
+    node: () => import("../exchange/modules/rollups/node/index.ts"),
+    history: () => import("../exchange/modules/rollups/node/keeper.ts"),
+    sim: () => import("../exchange/modules/rollups/sim/index.ts"),
+    testnet: () => import("../exchange/modules/rollups/sim/testnet/index.ts"),
+    chaos: () => import("../exchange/modules/rollups/sim/testnet/chaos.ts"),
+    commands: () => import("../exchange/modules/rollups/commands/index.ts"),
   },
-  { api: validityV1, state: () => import("./validity/earlier/version_1.ts"), sim: () => import("./validity/sim/version_1.ts") },
+  {
+    api: validityV1,
+    state: () => import("../exchange/modules/validity/earlier/version_1.ts"),
+    sim: () => import("../exchange/modules/validity/sim/version_1.ts"),
+  },
   {
     api: validity,
-    state: () => import("./validity/state/index.ts"),
-    node: () => import("./validity/node/index.ts"),
-    sim: () => import("./validity/sim/index.ts"),
-    testnet: () => import("./validity/sim/testnet/index.ts"),
-    chaos: () => import("./validity/sim/testnet/chaos.ts"),
-    commands: () => import("./validity/commands/index.ts"),
+    state: () => import("../exchange/modules/validity/state/index.ts"),
+    node: () => import("../exchange/modules/validity/node/index.ts"),
+    sim: () => import("../exchange/modules/validity/sim/index.ts"),
+    testnet: () => import("../exchange/modules/validity/sim/testnet/index.ts"),
+    chaos: () => import("../exchange/modules/validity/sim/testnet/chaos.ts"),
+    commands: () => import("../exchange/modules/validity/commands/index.ts"),
   },
-  { api: hiddenV1, state: () => import("./hidden/earlier/version_1.ts"), sim: () => import("./hidden/sim/version_1.ts") },
+  {
+    api: hiddenV1,
+    state: () => import("../exchange/modules/hidden/earlier/version_1.ts"),
+    sim: () => import("../exchange/modules/hidden/sim/version_1.ts"),
+  },
   {
     api: hidden,
-    state: () => import("./hidden/state/index.ts"),
-    testnet: () => import("./hidden/sim/testnet/index.ts"),
-    chaos: () => import("./hidden/sim/testnet/chaos.ts"),
-    commands: () => import("./hidden/commands/index.ts"),
-    changes: () => import("./hidden/commands/venue_changes.ts"),
-    node: () => import("./hidden/node/index.ts"),
-    sim: () => import("./hidden/sim/index.ts"),
+    state: () => import("../exchange/modules/hidden/state/index.ts"),
+    testnet: () => import("../exchange/modules/hidden/sim/testnet/index.ts"),
+    chaos: () => import("../exchange/modules/hidden/sim/testnet/chaos.ts"),
+    commands: () => import("../exchange/modules/hidden/commands/index.ts"),
+    changes: () => import("../exchange/modules/hidden/commands/venue_changes.ts"),
+    node: () => import("../exchange/modules/hidden/node/index.ts"),
+    sim: () => import("../exchange/modules/hidden/sim/index.ts"),
   },
   {
     api: custody,
-    state: () => import("./custody/state/index.ts"),
-    node: () => import("./custody/node/index.ts"),
-    sim: () => import("./custody/sim/index.ts"),
-    testnet: () => import("./custody/sim/testnet/index.ts"),
-    chaos: () => import("./custody/sim/testnet/chaos.ts"),
-    commands: () => import("./custody/commands/index.ts"),
-    changes: () => import("./custody/commands/venue_changes.ts"),
-    section: () => import("./custody/commands/venue_section.ts"),
+    state: () => import("../exchange/modules/custody/state/index.ts"),
+    node: () => import("../exchange/modules/custody/node/index.ts"),
+    sim: () => import("../exchange/modules/custody/sim/index.ts"),
+    testnet: () => import("../exchange/modules/custody/sim/testnet/index.ts"),
+    chaos: () => import("../exchange/modules/custody/sim/testnet/chaos.ts"),
+    commands: () => import("../exchange/modules/custody/commands/index.ts"),
+    changes: () => import("../exchange/modules/custody/commands/venue_changes.ts"),
+    section: () => import("../exchange/modules/custody/commands/venue_section.ts"),
   },
   {
     api: rekey,
     state: () => import("./rekey/state/index.ts"),
     sim: () => import("./rekey/sim/index.ts"),
     commands: () => import("./rekey/commands/index.ts"),
-    section: () => import("./rekey/commands/venue_section.ts"),
+    section: () => import("../exchange/venue_file/modules/rekey_section.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
   ...REVISION_MODULES.slice(0, -1).map((api) => ({

@@ -1,8 +1,8 @@
 /** Shuts a node down, on request or after a failure. Its parts stop in the reverse order of their start, all within one deadline, even if
  *  one of them fails or hangs. */
 
+import { EXIT_CODES, exitCodeOf, messageOf } from "../command/failure.ts";
 import { fullDiskOf } from "../storage/files/full_disk.ts";
-import { EXIT_CODES, exitCodeOf, messageOf } from "./command/failure.ts";
 import type { Signer } from "./driver/signer.ts";
 import { withReadFailure } from "./driver/store_errors.ts";
 import { STOP_DEADLINE_MS } from "./limits.ts";

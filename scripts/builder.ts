@@ -1,10 +1,10 @@
 /** `npm run builder -- …`: one builder, its key, or its registration. See `--help`. */
 
-import { runProgram } from "../node/command/prebuild.ts";
-import { ignoreStraySignals } from "../node/command/signals.ts";
+import { runProgram } from "../command/prebuild.ts";
+import { ignoreStraySignals } from "../command/signals.ts";
 import { exitIfUnsupported } from "../node/operator/platform.ts";
 
 await exitIfUnsupported();
 ignoreStraySignals();
-(await import("../node/command/compile_cache.ts")).useCompileCache();
+(await import("../command/compile_cache.ts")).useCompileCache();
 await runProgram("scripts/programs/builder.ts", () => import("./programs/builder.ts"));

@@ -2,9 +2,9 @@
  *  modules and the drivers takes seconds, so only a run imports them. */
 
 import process from "node:process";
-import { EXIT_CODES } from "../node/command/failure.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
-import { OWN_RUNTIME } from "../node/command/runtimes.ts";
+import { EXIT_CODES } from "../command/failure.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
+import { OWN_RUNTIME } from "../command/runtimes.ts";
 import { requirePlanted } from "../simulator/mutant_variable.ts";
 import { printList } from "./chaos/list.ts";
 import { CHAOS_USAGE, type ChaosOptions, parseChaosOptions } from "./chaos/options.ts";

@@ -1,7 +1,7 @@
 /** The steps of `.ci/run` around the two gates: it installs the optional programs, and prints the end of the run. */
 
-import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { runCommand } from "../node/command/run.ts";
+import { EXIT_CODES, usageFailure } from "../command/failure.ts";
+import { runCommand } from "../command/run.ts";
 import { installAll } from "./gate/install.ts";
 import { INSTALLERS } from "./gate/installers.ts";
 import { reportResults, writeInstallErrors } from "./gate/results.ts";

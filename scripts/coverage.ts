@@ -4,10 +4,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, relative } from "node:path";
-import { CommandFailure, EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { helpOf, readOptionsAndWords } from "../node/command/options.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
-import { findRuntime, PROJECT_ROOT, type Runtime } from "../node/command/runtimes.ts";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../command/failure.ts";
+import { helpOf, readOptionsAndWords } from "../command/options.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
+import { findRuntime, PROJECT_ROOT, type Runtime } from "../command/runtimes.ts";
 import { describeFolders, type FileCoverage, testsOfFolder } from "./gate/coverage.ts";
 import { readDurations } from "./gate/durations.ts";
 import { jobsOfFiles, longestFirst } from "./gate/jobs.ts";
@@ -29,7 +29,7 @@ const OPTIONS = {
 const USAGE = helpOf(OPTIONS, {
   usage: "npm run coverage -- [options] [FOLDER ...]",
   about: `Runs the tests of these source folders (${DEFAULT_FOLDERS.join(", ")}) on Node, and prints how much of each subfolder they run.`,
-  examples: ["npm run coverage", "npm run coverage -- ledger modules/lending"],
+  examples: ["npm run coverage", "npm run coverage -- ledger exchange/modules/lending"],
 });
 
 async function main(args: readonly string[]): Promise<number> {
@@ -45,7 +45,7 @@ async function main(args: readonly string[]): Promise<number> {
   const all = findTestFiles();
   const unknown = folders.find((folder) => !existsSync(join(PROJECT_ROOT, folder)) || testsOfFolder(folder, all).length === 0);
   if (unknown !== undefined)
-    throw usageFailure(`${JSON.stringify(unknown)} is no source folder with tests, such as ledger or modules/lending`);
+    throw usageFailure(`${JSON.stringify(unknown)} is no source folder with tests, such as ledger or exchange/modules/lending`);
 
   rmSync(REPORT, { recursive: true, force: true });
   const outcomes = await runTests(node, [...new Set(folders.flatMap((folder) => testsOfFolder(folder, all)))].sort(), workers);

@@ -3,11 +3,11 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../node/command/options.ts";
-import { pinPrebuild } from "../node/command/prebuild.ts";
-import { runCommand } from "../node/command/run.ts";
-import { findRuntime, PROJECT_ROOT } from "../node/command/runtimes.ts";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../command/failure.ts";
+import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../command/options.ts";
+import { pinPrebuild } from "../command/prebuild.ts";
+import { runCommand } from "../command/run.ts";
+import { findRuntime, PROJECT_ROOT } from "../command/runtimes.ts";
 import { unreachable } from "../types/assert.ts";
 import { manualPages, readPage } from "./docs/blocks.ts";
 import { findStale, writeReference } from "./docs/reference/stored.ts";

@@ -2,10 +2,10 @@
 
 import process from "node:process";
 import { loadModules, type SimulatedModule } from "../chaos/module_sim.ts";
+import { EXIT_CODES } from "../command/failure.ts";
+import { createOutput } from "../command/output.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
 import { MODULES } from "../modules/index.ts";
-import { EXIT_CODES } from "../node/command/failure.ts";
-import { createOutput } from "../node/command/output.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { createMutationRun, type MutationResult } from "../simulator/mutants/mutation_run.ts";
 import { type MutantOptions, mutantsUsage, parseMutantOptions } from "../simulator/mutants/options.ts";
 import { describeMutant, describeResult, describeSummary, eventOf, summaryOf } from "../simulator/mutants/report.ts";

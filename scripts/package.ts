@@ -2,10 +2,10 @@
  *  of it. */
 
 import process from "node:process";
-import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { asksForHelp, helpOf, readOptions } from "../node/command/options.ts";
-import { runCommand } from "../node/command/run.ts";
-import { NODE_VERSION_MIN } from "../node/command/versions.ts";
+import { EXIT_CODES, usageFailure } from "../command/failure.ts";
+import { asksForHelp, helpOf, readOptions } from "../command/options.ts";
+import { runCommand } from "../command/run.ts";
+import { NODE_VERSION_MIN } from "../command/versions.ts";
 import { builtSite, loadPage } from "../node/dashboard/files.ts";
 import { buildPackage, isOwnCheckout, isTemporaryClone } from "./package/build.ts";
 import { providePrebuild } from "./package/prebuild.ts";

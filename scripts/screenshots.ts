@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES } from "../node/command/failure.ts";
-import { helpOf, readOptions } from "../node/command/options.ts";
-import { runCommand } from "../node/command/run.ts";
-import { PROJECT_ROOT } from "../node/command/runtimes.ts";
+import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
+import { helpOf, readOptions } from "../command/options.ts";
+import { runCommand } from "../command/run.ts";
+import { PROJECT_ROOT } from "../command/runtimes.ts";
 import { findChromium } from "./bench/chromium.ts";
 import { takeScreenshots } from "./docs/screenshots.ts";
 

@@ -13,7 +13,7 @@ const given = process.argv.slice(2);
 const [name = "", ...rest] = given[0] === "help" ? [...given.slice(1), "--help"] : given;
 const large = LARGE_COMMANDS.find((command) => command.name === name);
 if (large === undefined) {
-  const { runProgram } = await import("../node/command/prebuild.ts");
+  const { runProgram } = await import("../command/prebuild.ts");
   await runProgram("scripts/programs/sealstone.ts", () => import("./programs/sealstone.ts"));
 } else {
   process.argv.splice(2, process.argv.length - 2, ...large.before, ...rest);

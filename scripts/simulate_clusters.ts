@@ -8,9 +8,9 @@ import { findScenario } from "../chaos/scenario/library.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
 import { describeVerdict, OUTCOME_WORDS, withoutViolations } from "../chaos/verdict/describe.ts";
 import { exitCodeOfVerdicts, type Verdict, verdictOf, withViolations } from "../chaos/verdict/verdict.ts";
+import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
+import { createOutput, type Output } from "../command/output.ts";
 import { MODULES } from "../modules/index.ts";
-import { CommandFailure, EXIT_CODES } from "../node/command/failure.ts";
-import { createOutput, type Output } from "../node/command/output.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
 import { FAST_CATALOG } from "../simulator/fast_finality/catalog.ts";
 import { parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../simulator/options.ts";
@@ -27,11 +27,11 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const { profit } = parsed.options;
   if (profit !== undefined) {
-    const { tradingTarget } = await import("../modules/margin/sim/profit/target.ts");
-    const { crashTarget } = await import("../modules/margin/sim/harm/target.ts");
-    const { lossesTarget } = await import("../modules/margin/sim/profit/losses/target.ts");
-    const { boundsTarget } = await import("../modules/custody/sim/bounds/target.ts");
-    const { guardsTarget } = await import("../modules/guards/sim/loss/target.ts");
+    const { tradingTarget } = await import("../exchange/modules/margin/sim/profit/target.ts");
+    const { crashTarget } = await import("../exchange/modules/margin/sim/harm/target.ts");
+    const { lossesTarget } = await import("../exchange/modules/margin/sim/profit/losses/target.ts");
+    const { boundsTarget } = await import("../exchange/modules/custody/sim/bounds/target.ts");
+    const { guardsTarget } = await import("../exchange/modules/guards/sim/loss/target.ts");
     const modules = parsed.options.applicationFile === undefined ? await loadModules(MODULES) : [];
     const targetsAt = (revision: number) => [
       tradingTarget(revision),

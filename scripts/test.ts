@@ -2,10 +2,10 @@
  *  twice. The last line is `N passed, N failed` (and `, N skipped`): test cases on each runtime, and checks. */
 
 import { join } from "node:path";
-import { EXIT_CODES } from "../node/command/failure.ts";
-import { pinPrebuild } from "../node/command/prebuild.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
-import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, type Runtime } from "../node/command/runtimes.ts";
+import { EXIT_CODES } from "../command/failure.ts";
+import { pinPrebuild } from "../command/prebuild.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
+import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, type Runtime } from "../command/runtimes.ts";
 import { readMutants } from "../simulator/mutants/table.ts";
 import { type Ranking, rankingOf } from "./gate/affected.ts";
 import { MUTANT_CASES } from "./gate/affected_mutants.ts";

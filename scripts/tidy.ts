@@ -2,7 +2,7 @@
  *  rule numbers, links, overridden limits, unbounded reads, failures taken for absence. `npm run tidy [FOLDER]` prints one line per
  *  finding, `path:line rule message`, and fails on any. */
 
-import { runCommand } from "../node/command/run.ts";
+import { runCommand } from "../command/run.ts";
 import { checkAbsence } from "./tidy/absence.ts";
 import { checkDocuments } from "./tidy/documents.ts";
 import { checkFiles } from "./tidy/files.ts";

@@ -2,9 +2,9 @@
 
 import process from "node:process";
 import { formatOf, mistakesText, readValue } from "../chaos/scenario/read.ts";
-import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
-import { createOutput, type Output } from "../node/command/output.ts";
-import { runCommand } from "../node/command/run.ts";
+import { CommandFailure, EXIT_CODES, messageOf } from "../command/failure.ts";
+import { createOutput, type Output } from "../command/output.ts";
+import { runCommand } from "../command/run.ts";
 import { decodeText } from "../node/config/text_file.ts";
 import { createTwinsFixture } from "../simulator/twins/fixture.ts";
 import { parseTwinsOptions, TWINS_USAGE, type TwinsOptions } from "../simulator/twins/options.ts";

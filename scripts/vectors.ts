@@ -1,8 +1,8 @@
 /** `npm run vectors`: downloads the public test vectors, and checks their hashes. See scripts/vectors/README.md. */
 
-import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { helpOf, readOptions } from "../node/command/options.ts";
-import { runCommand } from "../node/command/run.ts";
+import { EXIT_CODES, usageFailure } from "../command/failure.ts";
+import { helpOf, readOptions } from "../command/options.ts";
+import { runCommand } from "../command/run.ts";
 import { VECTORS_DIRECTORY } from "./vectors/directory.ts";
 import { downloaderOf } from "./vectors/download.ts";
 import { provideVectors } from "./vectors/provide.ts";

@@ -3,8 +3,8 @@
 
 import { setImmediate } from "node:timers/promises";
 import { parentPort, Worker, workerData } from "node:worker_threads";
-import { saveCompileCache } from "../node/command/compile_cache.ts";
-import { CommandFailure } from "../node/command/failure.ts";
+import { saveCompileCache } from "../command/compile_cache.ts";
+import { CommandFailure } from "../command/failure.ts";
 import { assert } from "../types/assert.ts";
 
 export interface JobPlan<Result> {

@@ -1,7 +1,7 @@
 /** The environment variables of `mutants/preload.ts`. They are here because the package lacks that folder. */
 
 import process from "node:process";
-import { usageFailure } from "../node/command/failure.ts";
+import { usageFailure } from "../command/failure.ts";
 
 /** Names the planted bug. */
 export const MUTANT_VARIABLE = "SEALSTONE_MUTANT";

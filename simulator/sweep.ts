@@ -17,8 +17,8 @@ import {
   type Verdict,
   verdictOf,
 } from "../chaos/verdict/verdict.ts";
+import { EXIT_CODES } from "../command/failure.ts";
 import { sha256 } from "../crypto/hashes.ts";
-import { EXIT_CODES } from "../node/command/failure.ts";
 import { asciiBytes, toHex } from "../types/bytes.ts";
 import { failureWithoutRun, type RunOptions, type RunResult, runScenario, ScenarioError } from "./run.ts";
 

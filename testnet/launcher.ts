@@ -7,8 +7,8 @@
 import { dirname } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { CommandFailure, reportFailure } from "../node/command/failure.ts";
-import { ignoreStraySignals } from "../node/command/signals.ts";
+import { CommandFailure, reportFailure } from "../command/failure.ts";
+import { ignoreStraySignals } from "../command/signals.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import { exitOnHang } from "../node/modules/hang_exit.ts";

@@ -5,7 +5,7 @@
  *  *Builders* are extra nodes that bid to fill blocks. *Sealed* transactions are encrypted. `activated` are the modules in genesis, and
  *  `modulePlans` the modules' workloads. `directory.kept` is a network that an earlier run kept, which this run resumes. */
 
-import { CommandFailure, failureOf } from "../node/command/failure.ts";
+import { CommandFailure, failureOf } from "../command/failure.ts";
 import { beginBuilders } from "./builders/builders_run.ts";
 import { labelled } from "./clusters/output.ts";
 import { openDashboard } from "./dashboard/server.ts";

@@ -1,6 +1,6 @@
 /** HC3 Runs checkers on a history, and turns their results into checks of the verdict. Each is required, and none holds by default. */
 
-import { escapeControls, messageOf } from "../../node/command/failure.ts";
+import { escapeControls, messageOf } from "../../command/failure.ts";
 import { type Check, checkOf } from "../verdict/verdict.ts";
 import { type Call, describeCall, describeSpan, describeValue, type History } from "./history.ts";
 

@@ -1,6 +1,6 @@
 /** HC1 What clients have asked and were told, in the order of real time. */
 
-import { escapeControls } from "../../node/command/failure.ts";
+import { escapeControls } from "../../command/failure.ts";
 import { nodeUtil } from "./node_util.ts";
 
 export interface Call<Input = unknown, Output = unknown> {

@@ -1,6 +1,6 @@
 /** HC4 Checks a history against a user's sequential model. HC5 If no order fits, it finds the few calls that show it. */
 
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import type { CheckerResult } from "./checker.ts";
 import { stateKeyOf } from "./edn.ts";
 import type { Call, History } from "./history.ts";

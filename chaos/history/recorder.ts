@@ -1,6 +1,6 @@
 /** Records the calls of clients. HC1 A call is failed only if its client says so. HC2 The history has a limit. */
 
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { findAssertion } from "./assertion.ts";
 import { ednOf, KEYWORD } from "./edn.ts";
 import type { Call, History } from "./history.ts";

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { systemCodeOf } from "../../node/command/failure.ts";
+import { systemCodeOf } from "../../command/failure.ts";
 
 export interface Source {
   readonly path: string;

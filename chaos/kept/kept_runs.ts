@@ -5,9 +5,9 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir, userInfo } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
-import { messageOf } from "../../node/command/failure.ts";
-import type { Output } from "../../node/command/output.ts";
-import { isPrivateDirectory } from "../../node/command/testnet_registry.ts";
+import { messageOf } from "../../command/failure.ts";
+import type { Output } from "../../command/output.ts";
+import { isPrivateDirectory } from "../../command/testnet_registry.ts";
 import type { Verdict } from "../verdict/verdict.ts";
 import { bytesBelow, copyWithin, describeBytes, MIB, type Source } from "./copy_within.ts";
 import { KEPT_VARIABLE } from "./option.ts";

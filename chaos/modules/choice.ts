@@ -1,8 +1,8 @@
 /** `--application FILE` and `--module NAME` of `simulate` and `chaos`: loads the module, and adds it to each scenario. */
 
 import { resolve } from "node:path";
+import { CommandFailure } from "../../command/failure.ts";
 import { checkBuilderFile } from "../../node/builder/file_thread.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
 import { loadApplication, withApplication } from "../../node/modules/application_file.ts";
 import { meantHint } from "../../types/near.ts";
 import { loadModules, type ModuleSim, type SimulatedModule, type SimulatorModuleEntry } from "../module_sim.ts";

@@ -1,7 +1,7 @@
 /** The options by which `simulate` and `chaos` add a declared module or a builder to their scenarios. */
 
+import { runnable } from "../../command/runnable.ts";
 import { BUILDER_OPTION } from "../../node/builder/file_option.ts";
-import { runnable } from "../../node/command/runnable.ts";
 
 export interface ModuleOptions {
   /** As the user gave it. */

@@ -190,7 +190,7 @@ export function describeTally({ results, thrown }: TallySummary): readonly strin
 }
 
 const ROOT = dirname(dirname(import.meta.dirname));
-const KERNEL_FOLDERS = ["chaos", "simulator", "ledger", "types", "node/modules"].map(
+const KERNEL_FOLDERS = ["chaos", "simulator", "ledger", "types", "exchange/types", "node/modules"].map(
   (folder) => `${pathToFileURL(join(ROOT, folder)).href}/`,
 );
 

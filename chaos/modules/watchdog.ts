@@ -4,7 +4,7 @@
 
 import process from "node:process";
 import { type Context, createContext, Script } from "node:vm";
-import { CommandFailure, systemCodeOf } from "../../node/command/failure.ts";
+import { CommandFailure, systemCodeOf } from "../../command/failure.ts";
 import type { CallObserver, ObservedCall } from "../../node/modules/observed_handlers.ts";
 import { describeInput, describeOperation } from "./counterexample.ts";
 import { withHostReads } from "./host_reads.ts";

@@ -6,8 +6,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { messageOf } from "../../node/command/failure.ts";
-import { commandLineOf, OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { messageOf } from "../../command/failure.ts";
+import { commandLineOf, OWN_RUNTIME } from "../../command/runtimes.ts";
 
 export type FreshResult<Response> = { readonly ok: true; readonly response: Response } | { readonly ok: false; readonly reason: string };
 

@@ -1,7 +1,7 @@
 /** Which file a scenario's builder runs (BF7). */
 
 import { fileURLToPath } from "node:url";
-import { moduleFile } from "../../node/command/module_file.ts";
+import { moduleFile } from "../../command/module_file.ts";
 import { DEFAULT_BUILDER } from "./defaults.ts";
 import type { BuilderPlan, Scenario } from "./manifest.ts";
 

@@ -1,6 +1,6 @@
 /** Validates a fault's roles, repeats and length (SC16 to SC19). */
 
-import { formatDuration } from "../../node/command/duration.ts";
+import { formatDuration } from "../../command/duration.ts";
 import { faultOf } from "../faults/index.ts";
 import { endsByItself, isInstant } from "../faults/traits.ts";
 import { clustersOf } from "./clusters.ts";

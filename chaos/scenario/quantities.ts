@@ -1,7 +1,7 @@
 /** Quantities in scenarios and faults. Each is a plain number in its base unit, or text with a unit: `2s`, `30%`, `100kB`. */
 
 import * as z from "zod";
-import { DURATION_PATTERN, formatDuration, parseDuration } from "../../node/command/duration.ts";
+import { DURATION_PATTERN, formatDuration, parseDuration } from "../../command/duration.ts";
 import { either } from "./fields.ts";
 
 interface Quantity {

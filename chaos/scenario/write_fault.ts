@@ -1,6 +1,6 @@
 /** A fault in the form that a scenario file has, without its defaults: the inverse of fault_schema.ts and fault_actions.ts. */
 
-import { formatDuration, parseDuration } from "../../node/command/duration.ts";
+import { formatDuration, parseDuration } from "../../command/duration.ts";
 import type { Fields, FieldType, MessageName } from "../faults/fields.ts";
 import { faultOf, type NamedAction, valuesOf } from "../faults/index.ts";
 import type { Fault, Target } from "./manifest.ts";

@@ -1,7 +1,7 @@
 /** The verdict of a run of `testnet`, `chaos` or `simulate`, as the text, the JSON, JUnit and the page all show it.
  *  VD1 A check is held, violated or unchecked. VD2 A run that did not test what it was asked to test is inconclusive. */
 
-import { EXIT_CODES } from "../../node/command/failure.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
 
 /** Decides the exit code: crash 127, liveness 128, safety 129. */
 export type ViolationKind = "safety" | "liveness" | "crash";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/blobs/client/put.ts";
+/** A released path. */ export * from "../../exchange/modules/blobs/client/put.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/blobs/client/requests.ts";
+/** A released path. */ export * from "../../exchange/modules/blobs/client/requests.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/bridges/client/end.ts";
+/** A released path. */ export * from "../../exchange/modules/bridges/client/end.ts";

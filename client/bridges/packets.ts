@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/bridges/client/packets.ts";
+/** A released path. */ export * from "../../exchange/modules/bridges/client/packets.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/channels/client/browser_store.ts";
+/** A released path. */ export * from "../../exchange/modules/channels/client/browser_store.ts";

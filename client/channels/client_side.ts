@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/channels/client/client_side.ts";
+/** A released path. */ export * from "../../exchange/modules/channels/client/client_side.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/channels/client/dispute.ts";
+/** A released path. */ export * from "../../exchange/modules/channels/client/dispute.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/channels/client/served.ts";
+/** A released path. */ export * from "../../exchange/modules/channels/client/served.ts";

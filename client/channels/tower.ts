@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/channels/client/tower.ts";
+/** A released path. */ export * from "../../exchange/modules/channels/client/tower.ts";

@@ -1,7 +1,7 @@
 /** Keeps the chain's assets and markets up to date while a component shows them. */
 
 import { useEffect } from "preact/hooks";
-import { marketsRoute } from "../../types/markets/routes.ts";
+import { marketsRoute } from "../../exchange/types/markets/routes.ts";
 import { type Catalog, catalogOf, fetchCatalog } from "../catalog.ts";
 import { createRouteCaller } from "../route_caller.ts";
 import { createStore, useStore } from "./store.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/guards/client/index.ts";
+/** A released path. */ export * from "../../exchange/modules/guards/client/index.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/guards/client/views.ts";
+/** A released path. */ export * from "../../exchange/modules/guards/client/views.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/hidden/client/bands.ts";
+/** A released path. */ export * from "../../exchange/modules/hidden/client/bands.ts";

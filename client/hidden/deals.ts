@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/hidden/client/deals.ts";
+/** A released path. */ export * from "../../exchange/modules/hidden/client/deals.ts";

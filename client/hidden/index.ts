@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/hidden/client/index.ts";
+/** A released path. */ export * from "../../exchange/modules/hidden/client/index.ts";

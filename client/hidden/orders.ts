@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/hidden/client/orders.ts";
+/** A released path. */ export * from "../../exchange/modules/hidden/client/orders.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/lending/client/views.ts";
+/** A released path. */ export * from "../../exchange/modules/lending/client/views.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/margin/client/views.ts";
+/** A released path. */ export * from "../../exchange/modules/margin/client/views.ts";

@@ -1,5 +1,6 @@
 /** The types of a module's client, computed from the module's declaration. */
 
+import type { WantedOrder } from "../../exchange/client/market_rpc.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { AccountId, Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
 import type { Fields, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
@@ -8,7 +9,6 @@ import type { ExecutedStatus } from "../answers.ts";
 import type { Exposure } from "../exposure.ts";
 import type { FeeOptions } from "../fees.ts";
 import type { Part } from "../links/joining.ts";
-import type { WantedOrder } from "../market_rpc.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { Failure } from "./failures.ts";
 

@@ -1,7 +1,7 @@
 /** CL60: a node that could choose a symbol, decimals, a tick or a lot would choose the size and the price of what is signed. So a client
  *  takes its catalog only if the genesis or a certified state has the same terms. No request here names a market (CL47). */
 
-import { termsProofRoute } from "../../types/markets/terms_proof.ts";
+import { termsProofRoute } from "../../exchange/types/markets/terms_proof.ts";
 import { type Catalog, isSettled } from "../catalog.ts";
 import { verifyHeader } from "../certified_header.ts";
 import { catalogOfGenesis } from "../genesis_assets.ts";
@@ -36,7 +36,10 @@ export async function checkTerms(session: Session, catalog: Catalog, { chain, ca
   const claimed = factsOf(catalog);
   const known = provenFacts.get(session) ?? new Map(factsOf(catalogOfGenesis(genesis)));
   if (claimed.every(([subject, fact]) => known.get(subject) === fact)) return undefined;
-  const [shown, { provenCatalogOf }] = await Promise.all([call(termsProofRoute, { fast: 1 }, { signal }), import("../terms_proof.ts")]);
+  const [shown, { provenCatalogOf }] = await Promise.all([
+    call(termsProofRoute, { fast: 1 }, { signal }),
+    import("../../exchange/client/terms_proof.ts"),
+  ]);
   if (!shown.ok) return isUnavailable(shown) ? fail("unprovenTerms", NO_PROOF) : unanswered(shown.failure);
   // The state may be of any age, since an earlier market keeps its terms. So a halted chain can be read.
   const validators = await light.trustOf(shown.value);

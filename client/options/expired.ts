@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../markets/expired_series.ts";
+/** A released path. */ export * from "../../exchange/client/markets/expired_series.ts";

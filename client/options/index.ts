@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/options/client/index.ts";
+/** A released path. */ export * from "../../exchange/modules/options/client/index.ts";

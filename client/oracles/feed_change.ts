@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/oracles/client/feed_change.ts";
+/** A released path. */ export * from "../../exchange/modules/oracles/client/feed_change.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/oracles/client/index.ts";
+/** A released path. */ export * from "../../exchange/modules/oracles/client/index.ts";

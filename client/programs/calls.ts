@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/programs/client/calls.ts";
+/** A released path. */ export * from "../../exchange/modules/programs/client/calls.ts";

@@ -1,11 +1,11 @@
 /** AK6: ends all agents of an account by its owner's signature. It needs nothing from the agents, and no module but the markets. */
 
+import { serve, setAgent } from "../../exchange/client/market_operations.ts";
+import { agentsRoute } from "../../exchange/types/markets/history_routes.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { agentsRoute } from "../../types/markets/history_routes.ts";
 import { modulesRoute } from "../../types/rpc/module_routes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { type Answer, isUnavailable, orUndefined } from "../http.ts";
-import { serve, setAgent } from "../market_operations.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError } from "../modules/errors.ts";
 import type { ReadOptions } from "../modules/interface.ts";

@@ -1,9 +1,9 @@
 /** AK14: what an account has in the modules that use its key outside transactions, and what that means for a change of keys. All is one
  *  node's word. The functions throw ClientError. */
 
-import { hidden } from "../../modules/hidden/api.ts";
-import { rollups } from "../../modules/rollups/api.ts";
-import { validity, validityV1 } from "../../modules/validity/api.ts";
+import { hidden } from "../../exchange/modules/hidden/api.ts";
+import { rollups } from "../../exchange/modules/rollups/api.ts";
+import { validity, validityV1 } from "../../exchange/modules/validity/api.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, orThrow } from "../modules/errors.ts";

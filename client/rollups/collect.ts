@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/rollups/client/collect.ts";
+/** A released path. */ export * from "../../exchange/modules/rollups/client/collect.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/rollups/client/index.ts";
+/** A released path. */ export * from "../../exchange/modules/rollups/client/index.ts";

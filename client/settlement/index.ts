@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/settlement/client/index.ts";
+/** A released path. */ export * from "../../exchange/modules/settlement/client/index.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/statements/client/index.ts";
+/** A released path. */ export * from "../../exchange/modules/statements/client/index.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/statements/client/movements.ts";
+/** A released path. */ export * from "../../exchange/modules/statements/client/movements.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/statements/client/reader.ts";
+/** A released path. */ export * from "../../exchange/modules/statements/client/reader.ts";

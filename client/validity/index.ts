@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/validity/client/index.ts";
+/** A released path. */ export * from "../../exchange/modules/validity/client/index.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/validity/client/sheet_book.ts";
+/** A released path. */ export * from "../../exchange/modules/validity/client/sheet_book.ts";

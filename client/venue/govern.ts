@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/venue/client/govern.ts";
+/** A released path. */ export * from "../../exchange/modules/venue/client/govern.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/venue/client/views.ts";
+/** A released path. */ export * from "../../exchange/modules/venue/client/views.ts";

@@ -1,9 +1,9 @@
 /** Lets a user's file compose a block: shows it what is pending, responds to its calls, and validates and simulates what it returns.
  *  BF5 A failure of the file is counted and reported, and makes no bid. BF6 After a timeout or a crash the file is not called for a while. */
 
+import type { MarketsReader } from "../../exchange/types/markets/markets.ts";
 import { type Application, type ParsedTransaction, type SimulatedGroup, TRANSACTION_KINDS } from "../../types/application.ts";
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
-import type { MarketsReader } from "../../types/markets/markets.ts";
 import { type Candidate, readCandidate, type Sources, sizeOfTail } from "./candidate.ts";
 import type { BlockTerms, BuilderMarket, SimulatedBlock, SimulatedPart } from "./definition.ts";
 import type { BuilderFile, CallResult, FileCall, FileFailure, ListedTransaction, NamedBlock } from "./file_messages.ts";

@@ -1,10 +1,10 @@
 /** Implements `issuing` of a module's context: its own asset (MK29), accounts that are opened from their first payment (MK63), and
  *  what its version 2 needs to take false money back (MK79). */
 
+import { venue } from "../../exchange/types/venue/venue.ts";
 import { assert } from "../../types/assert.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
-import { venue } from "../../types/venue/venue.ts";
 import { AMOUNT_WORDS, writeAmount } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";

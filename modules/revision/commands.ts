@@ -1,6 +1,6 @@
 /** The parameters of `revision` in a plan. The module has no commands of its own. */
 
-import type { ModuleCommands } from "../../node/cli/commands.ts";
+import type { ModuleCommands } from "../../command/sdk/commands.ts";
 import { requireRange } from "../../node/config/plan_values.ts";
 import { InputError } from "../../types/assets/units.ts";
 import { RECORD_DEPOSIT_MAX, RECORDS_MAX } from "./limits.ts";

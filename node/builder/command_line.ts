@@ -2,12 +2,12 @@
  *  stderr. A builder uses the same key file format as a validator, and its Ed25519 key is its account. */
 
 import process from "node:process";
+import { CommandFailure, EXIT_CODES, reportFailure } from "../../command/failure.ts";
+import { asksForHelp, helpOf, JSON_OPTION, readOptions, required, TEXT_OPTION } from "../../command/options.ts";
+import { chooseFormat, type JsonChoice, printResult } from "../../command/result.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { toHex } from "../../types/bytes.ts";
-import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
-import { asksForHelp, helpOf, JSON_OPTION, readOptions, required, TEXT_OPTION } from "../command/options.ts";
-import { chooseFormat, type JsonChoice, printResult } from "../command/result.ts";
 import type { BuilderConfig } from "../config/builder_config.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";

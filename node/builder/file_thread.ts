@@ -3,13 +3,13 @@
  *  the operator's own code, and has all rights of the process. */
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { messageOf, usageFailure } from "../../command/failure.ts";
+import { moduleFile } from "../../command/module_file.ts";
 import type { ChainReader } from "../../engine/builder/file_builder.ts";
 import type { BuilderFile, FileCall, FileFailure, RunResult } from "../../engine/builder/file_messages.ts";
+import type { MarketsReader } from "../../exchange/types/markets/markets.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { Application } from "../../types/application.ts";
-import type { MarketsReader } from "../../types/markets/markets.ts";
-import { messageOf, usageFailure } from "../command/failure.ts";
-import { moduleFile } from "../command/module_file.ts";
 import { isApplicationFile } from "../modules/application_option.ts";
 import { isFile } from "../modules/user_file.ts";
 

@@ -7,11 +7,11 @@ import { pathToFileURL } from "node:url";
 import { format } from "node:util";
 import { createContext, Script } from "node:vm";
 import { parentPort, receiveMessageOnPort, workerData } from "node:worker_threads";
+import { systemCodeOf } from "../../command/failure.ts";
+import { OWN_RUNTIME } from "../../command/paths.ts";
 import type { BuilderDefinition } from "../../engine/builder/definition.ts";
 import type { BuildRequest, CallResult, FileCall, FileFailure } from "../../engine/builder/file_messages.ts";
 import { callBuild } from "../../engine/builder/file_view.ts";
-import { systemCodeOf } from "../command/failure.ts";
-import { OWN_RUNTIME } from "../command/paths.ts";
 import { describeLoadError, describeThrown, importFile } from "../modules/user_file.ts";
 import type { ThreadData, ThreadMessage } from "./file_thread.ts";
 

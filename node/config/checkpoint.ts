@@ -1,7 +1,7 @@
 /** E25: checks the configured checkpoint against the final blocks that the store already has. */
 
+import { CommandFailure } from "../../command/failure.ts";
 import type { BlockHash, Height } from "../../types/ids.ts";
-import { CommandFailure } from "../command/failure.ts";
 import type { NodeConfig } from "./config.ts";
 
 export const OTHER_CHAIN =

@@ -3,15 +3,15 @@
  *  line. */
 
 import * as z from "zod";
+import { usageFailure } from "../../command/failure.ts";
 import { PLANNED_ROUND_TRIP_MS_MAX } from "../../consensus/distance.ts";
 import type { Checkpoint } from "../../engine/replica/state_sync/interface.ts";
+import type { MarketParameters } from "../../exchange/types/markets/markets.ts";
 import type { Activation } from "../../ledger/modules/legacy.ts";
 import type { BoundariesHash } from "../../types/blocks/boundary.ts";
 import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
-import type { MarketParameters } from "../../types/markets/markets.ts";
 import type { MembersParameters } from "../../types/members/members.ts";
-import { usageFailure } from "../command/failure.ts";
 import { RETURNED_HEIGHTS_MAX, type ReturnedLanes } from "../operator/returned_lanes.ts";
 import { addresses, addressMistakeOf, hostPort, ownAddress, TLS_ADDRESS, TLS_HINT } from "./address_schemas.ts";
 import { type BuilderConfig, builderSchema } from "./builder_config.ts";

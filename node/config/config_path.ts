@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import type { Warn } from "./json_file.ts";
 
 const HOME = /^~(\/|$)/;

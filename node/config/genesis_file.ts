@@ -3,6 +3,8 @@
 
 import { writeFile } from "node:fs/promises";
 import * as z from "zod";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { LISTED_MARKETS_MAX, type MarketParameters } from "../../exchange/types/markets/markets.ts";
 import { fromHex, toHex, tryFromHex } from "../../types/bytes.ts";
 import {
   areParametersOfOneFormat,
@@ -16,7 +18,6 @@ import {
 } from "../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { GENESIS_ASSETS_MAX, VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
-import { LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/markets.ts";
 import {
   ACTIVE_MAX,
   ACTIVE_MIN,
@@ -28,7 +29,6 @@ import { MODULE_ID_MAX, MODULE_VERSION_MAX, PARAMETERS_BYTES_MAX, PLAN_MODULES_M
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
 import { readLargeJsonFile, type Warn } from "./json_file.ts";
 import { amountBelow } from "./whole_number.ts";
 

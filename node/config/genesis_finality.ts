@@ -1,10 +1,10 @@
 /** FF15: applies `--finality` to a new genesis. */
 
+import { usageFailure } from "../../command/failure.ts";
+import type { FinalityChoice } from "../../command/finality_option.ts";
 import { finalityOf, withFinality } from "../../crypto/planned_finality.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
-import { usageFailure } from "../command/failure.ts";
-import type { FinalityChoice } from "../command/finality_option.ts";
 
 /** Throws CommandFailure "usage" if the plan of the genesis excludes the choice. */
 export function withChosenFinality(genesis: Genesis, { finality }: FinalityChoice): Genesis {

@@ -1,12 +1,12 @@
 /** RV1: applies `--revision` to a new genesis, and says which defaults that revision has. */
 
+import { usageFailure } from "../../command/failure.ts";
+import type { RevisionChoice } from "../../command/revision_option.ts";
 import { revisionOf, withRevision } from "../../crypto/planned_revision.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { revision as declaration } from "../../types/modules/revision.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
-import { usageFailure } from "../command/failure.ts";
-import type { RevisionChoice } from "../command/revision_option.ts";
 
 /** UP17: an earlier revision keeps the defaults that its release had for founding files, so that `--revision` repeats a chain id. */
 export const hasEarlierDefaults = (revision = LATEST_REVISION): boolean => revision < 5;

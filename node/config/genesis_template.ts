@@ -1,15 +1,15 @@
 /** Reads the template from which `genesis` makes a genesis. */
 
 import * as z from "zod";
+import { usageFailure } from "../../command/failure.ts";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
+import { venue } from "../../exchange/types/venue/venue.ts";
 import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { baseVersionOf } from "../../types/modules/base_version.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
-import { venue } from "../../types/venue/venue.ts";
-import { usageFailure } from "../command/failure.ts";
 import {
   ASSETS_ABOUT,
   application,

@@ -4,6 +4,10 @@
 import * as z from "zod";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import { type NamedAsset, planListings } from "../../exchange/types/markets/listing.ts";
+import { DEFAULT_MARKET_FIGURES, type FeeLevel, LISTED_MARKETS_MAX, type MarketParameters } from "../../exchange/types/markets/markets.ts";
+import { venue } from "../../exchange/types/venue/venue.ts";
+import { venueKeysSchema } from "../../exchange/venue_file/venue_keys.ts";
 import {
   type AssetSymbol,
   formatSymbolList,
@@ -16,16 +20,12 @@ import {
 import { InputError, parsePercent, parseUnits } from "../../types/assets/units.ts";
 import { FEE_LEVELS_MAX, GENESIS_BALANCES_MAX, type Genesis, type GenesisAsset, type GenesisBalance } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
-import { type NamedAsset, planListings } from "../../types/markets/listing.ts";
-import { DEFAULT_MARKET_FIGURES, type FeeLevel, LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/markets.ts";
 import { baseVersionOf } from "../../types/modules/base_version.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { atVersion } from "../../types/modules/versions.ts";
 import { meantHint } from "../../types/near.ts";
-import { venue } from "../../types/venue/venue.ts";
 import { assetFields, balanceFields, definedOf, hex, integer, marketsFields, strict } from "./genesis_file.ts";
 import { fittingListOf } from "./genesis_list.ts";
-import { venueKeysSchema } from "./venue_keys.ts";
 
 const symbolError = `must be ${SYMBOL_RULE}`;
 const decimal = z.union([z.string(), z.number()], { error: 'must be a decimal such as "0.01"' });

@@ -1,6 +1,7 @@
 /** The node's identity: its chain, its keys, and its validator index. It is validated at startup, so that a wrong file causes a clear
  *  error instead of a network that ignores us. */
 
+import { CommandFailure } from "../../command/failure.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
@@ -11,7 +12,6 @@ import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, ValidatorIndex } from "../../types/ids.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
-import { CommandFailure } from "../command/failure.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
 import { loadSealingBackend } from "../machine/sealing_backend.ts";
 import { type NodeSealing, requireSealable, sealingSecretKeyOf, takesSealed } from "../machine/sealing_setup.ts";

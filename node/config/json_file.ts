@@ -2,8 +2,8 @@
  *  file together with what is allowed there. */
 
 import type { z } from "zod";
+import { CommandFailure } from "../../command/failure.ts";
 import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
-import { CommandFailure } from "../command/failure.ts";
 import { readJson } from "./json_text.ts";
 import { readTextFile } from "./text_file.ts";
 

@@ -4,6 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { access, chmod, constants, stat, writeFile } from "node:fs/promises";
 import process from "node:process";
+import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import {
   KEY_FILE_FORMAT,
@@ -20,7 +21,6 @@ import {
 } from "../../crypto/key_file.ts";
 import { NODE_KEY_FILE_FORMAT } from "../../crypto/node_key_file.ts";
 import type { BlsBackend } from "../../types/backends.ts";
-import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
 import type { Warn } from "./json_file.ts";
 import { readJson } from "./json_text.ts";

@@ -2,7 +2,7 @@
  *  source can give several candidates. */
 
 import process from "node:process";
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { decodeText, readBytes } from "./text_file.ts";
 
 /** The first candidate is what was probably typed, and encrypts new key files. The others are how earlier releases may have read the same

@@ -1,9 +1,9 @@
 /** Checks the `peers` of a configuration against the genesis. A validator signs only after it has had direct links with a quorum (R16), so
  *  a network whose validators list too few peers can stay at height 0 although all of them run. */
 
+import { usageFailure } from "../../command/failure.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { isQuorum } from "../../types/votes/validator_set.ts";
-import { usageFailure } from "../command/failure.ts";
 import type { NodeConfig, PeerConfig } from "./config.ts";
 
 /** The validator index of a peer on a chain whose set is fixed. Throws CommandFailure "usage" if the configuration names none. */

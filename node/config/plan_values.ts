@@ -1,9 +1,9 @@
 /** UP13: the values of a plan's parameters as people write them. Each schema gives the value that the module's declaration takes. */
 
 import * as z from "zod";
+import { parseDuration } from "../../command/duration.ts";
 import { InputError, parseDecimal, parsePercent, parseUnits } from "../../types/assets/units.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
-import { parseDuration } from "../command/duration.ts";
 import { findNamed, type PlanNames } from "./plan_names.ts";
 
 /** What a module adds to the readable forms that follow from the names and types of its parameters. */

@@ -4,12 +4,12 @@
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import type { Inheritance } from "../../ledger/modules/hooks.ts";
 import { asciiBytes, bytesEqual } from "../../types/bytes.ts";
 import { STATE_FILE_BYTES_MAX, sizeText } from "../../types/file_limits.ts";
 import { membersCodec } from "../../types/members/members.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
 
 const FORMAT = asciiBytes("sealstone state 1\n");
 const LENGTH_BYTES = 4;

@@ -1,9 +1,9 @@
 /** The two configuration keys that activate a module on a chain that began without it (X8, E38). Other modules are activated by upgrade plans, so
  *  no key is ever added. */
 
+import { usageFailure } from "../../command/failure.ts";
 import type { Activation, Switches } from "../../ledger/modules/legacy.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import { usageFailure } from "../command/failure.ts";
 import type { NodeConfig } from "./config.ts";
 
 export const switchesOf = ({ members, markets }: NodeConfig): Switches => ({ members, markets });

@@ -1,9 +1,9 @@
 /** Lets the "plan" of a genesis template name its modules as a plan file does. */
 
 import * as z from "zod";
+import { usageFailure } from "../../command/failure.ts";
 import { toHex } from "../../types/bytes.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
-import { usageFailure } from "../command/failure.ts";
 import { describeIssues } from "./json_file.ts";
 import { namedModulesSchemaOf, type PlannableEntry, plannableOf, strict } from "./named_modules.ts";
 import type { PlanNames } from "./plan_names.ts";

@@ -2,9 +2,9 @@
  *  error with their line number, and are never read as other characters. Every text file is decoded here. */
 
 import { getHeapStatistics } from "node:v8";
+import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { FileTooLargeError, readWithin, readWithinSync } from "../../storage/files/read_within.ts";
 import { FILE_BYTES_MAX, SETTINGS_BYTES_MAX } from "../../types/file_limits.ts";
-import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
 import { positionOf } from "./json_text.ts";
 
 export type DecodedText =

@@ -1,7 +1,7 @@
 /** Parses YAML that people write, with limits on its size, depth and aliases, and finds the line of a value. */
 
 import { CST, type Document, isAlias, isMap, isNode, isScalar, isSeq, Lexer, LineCounter, Parser, parseDocument, visit } from "yaml";
-import { messageOf } from "../command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { DEPTH_MAX } from "./json_text.ts";
 
 export interface YamlMistake {

@@ -7,8 +7,8 @@ import { dirname, extname, join, relative, sep } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { CommandFailure, messageOf } from "../command/failure.ts";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../command/runtimes.ts";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
 
 export interface PageFile {
   readonly type: string;
@@ -26,10 +26,10 @@ const SOURCE = join(PROJECT_ROOT, "scripts", "dashboard");
 export const BUILT = join(PROJECT_ROOT, "client", "dashboard", "built");
 /** Level 9 gains nothing on Node, and gives larger files on Deno. */
 export const GZIP_LEVEL = 8;
-const SITE_SOURCE = join(SOURCE, "site");
+const SITE_SOURCE = join(PROJECT_ROOT, "exchange", "scripts", "dashboard", "site");
 const BUILT_SITE = `${BUILT}_site`;
 /** The folders with the dashboard's sources. */
-const PARTS = ["client", "crypto", "modules", "scripts/dashboard", "types", "package-lock.json"];
+const PARTS = ["client", "crypto", "exchange", "modules", "replicate", "scripts/dashboard", "types", "package-lock.json"];
 const BUILD_MS_MAX = 120_000;
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",

@@ -1,7 +1,7 @@
 /** Serves the dashboard's files over HTTP, with headers that isolate the page: it runs only its own scripts, connects only to its own
  *  origin, and cannot be framed. */
 
-import { messageOf } from "../command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { loadPage } from "./files.ts";
 
 /** Lists the nodes that the page shows. Served as `site.json`. */

@@ -4,12 +4,12 @@
  *  one view (R1, R2, R4), a commit vote and a timeout (R8), or a pair of FF11. An ordinary vote and a timeout in one view do not
  *  conflict: a restart resends both, in any order. It remembers only recent views, and refuses to sign for older ones. */
 
+import { CommandFailure } from "../../command/failure.ts";
 import type { BlsBackend } from "../../types/backends.ts";
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
 import type { BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
 import { proposalSigningBytes, type SigningDomain, voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote, VoteKind, VotePayload } from "../../types/votes/vote.ts";
-import { CommandFailure } from "../command/failure.ts";
 
 export interface ProposalToSign extends Justification, ProposalContents {
   readonly header: BlockHeader;

@@ -1,10 +1,10 @@
 /** Maps store errors to exit codes. The store's messages are kept, since they already include advice. */
 
+import { CommandFailure, type FailureCode, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { readError, StoreError, type StoreErrorCode, sqliteCorruptError } from "../../storage/errors.ts";
 import { foreignOwnerHint } from "../../storage/files/foreign_owner.ts";
 import { describeDisk, fullDiskOf } from "../../storage/files/full_disk.ts";
 import { isSqliteCorrupt, isSqliteIoError } from "../../storage/indexes/sqlite.ts";
-import { CommandFailure, type FailureCode, messageOf, systemCodeOf } from "../command/failure.ts";
 import { openFilesHint } from "../operator/open_files.ts";
 
 /** safety: this key may have signed what the store does not know, or the state contradicts itself. */

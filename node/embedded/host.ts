@@ -3,10 +3,10 @@
 
 import process from "node:process";
 import { Worker, workerData } from "node:worker_threads";
-import { CommandFailure, EXIT_CODES, failureOf, messageOf, usageFailure } from "../command/failure.ts";
-import { OWN_RUNTIME } from "../command/paths.ts";
-import { nodeProgramFile } from "../command/prebuild.ts";
-import { disableDebuggerOfProgram } from "../command/signals.ts";
+import { CommandFailure, EXIT_CODES, failureOf, messageOf, usageFailure } from "../../command/failure.ts";
+import { OWN_RUNTIME } from "../../command/paths.ts";
+import { nodeProgramFile } from "../../command/prebuild.ts";
+import { disableDebuggerOfProgram } from "../../command/signals.ts";
 import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS, THREAD_RESOURCE_LIMITS } from "../limits.ts";
 import { errorFromData } from "../threads/errors.ts";
 import { createChannel, openPort, transferOf } from "../threads/port.ts";

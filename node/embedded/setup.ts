@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { messageOf, usageFailure } from "../command/failure.ts";
+import { messageOf, usageFailure } from "../../command/failure.ts";
 import type { EmbeddedOptions, NodeSetup } from "./interface.ts";
 
 type Rule = readonly [isValid: (value: unknown) => boolean, expected: string];

@@ -1,8 +1,8 @@
 /** Keeps the store's locks in a process that also runs the user's code, whose reads of a lock file would release them (EN4). */
 
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import type { FileLock } from "../../storage/files/files.ts";
 import { createRealFiles, takeFileLock } from "../../storage/files/real_files.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
 import type { OpenStore } from "../machine/recovery_start.ts";
 
 /** Less than another node needs from taking the lock to its first signature. A renewal takes some 30 µs. */

@@ -2,9 +2,9 @@
 
 import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
-import { failureOf } from "../command/failure.ts";
-import { useResolver } from "../command/names/resolver.ts";
-import { exemptLoopbackFromProxy } from "../command/proxy.ts";
+import { failureOf } from "../../command/failure.ts";
+import { useResolver } from "../../command/names/resolver.ts";
+import { exemptLoopbackFromProxy } from "../../command/proxy.ts";
 import { configOfObject, readConfig } from "../config/config.ts";
 import { withReadFailure } from "../driver/store_errors.ts";
 import { withApplication } from "../modules/application_file.ts";

@@ -1,12 +1,12 @@
 /** Turns each executed height into events: its receipts, the events of modules, its certificate, then the block. They are made once from
  *  the store and shared by all followers. */
 
+import { rankOfTrigger, type TriggerFields } from "../../exchange/types/markets/trigger_change.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
-import { rankOfTrigger, type TriggerFields } from "../../types/markets/trigger_change.ts";
 import type { EventPosition, FastChoice } from "../../types/rpc/values.ts";
 import { type Certificate, certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";

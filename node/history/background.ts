@@ -2,8 +2,8 @@
  *  I7: it gets a twentieth of a shared thread, a quarter while its lag grows, and all of the history thread. Light work waits for a
  *  second, because one write for many blocks costs little more than one for a single block (HK10). */
 
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { fullDiskOf, withDiskCause } from "../../storage/files/full_disk.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
 import { blockedMs } from "../threads/blocked_time.ts";
 
 export interface BackgroundWork {

@@ -2,12 +2,12 @@
  *  an older release left unindexed are read from the store in the same way, oldest first. I7: blocks that are pruned before their turn are
  *  skipped, since no response can show their transactions. */
 
+import { messageOf } from "../../command/failure.ts";
 import { HistoryRanges } from "../../storage/indexes/history_ranges.ts";
 import type { Store } from "../../storage/interface.ts";
 import { HISTORY_LIMITS } from "../../storage/limits.ts";
 import { type BlockHash, Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
-import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createBackgroundWork } from "./background.ts";
 import { type BlockContents, type ExecutedBlock, type ReadContents, readAccounts } from "./contents.ts";

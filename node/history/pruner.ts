@@ -1,7 +1,7 @@
 /** Prunes history to the configured size (E33), at most one step per second (E34), and removes expired evidence. */
 
+import { messageOf } from "../../command/failure.ts";
 import type { Store } from "../../storage/interface.ts";
-import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 
 export interface Pruner {

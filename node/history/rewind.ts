@@ -1,12 +1,12 @@
 /** HK9: takes the histories of a data directory back to a height. No keeper may have them open. Each call may be repeated after a crash. */
 
 import { join } from "node:path";
+import { messageOf } from "../../command/failure.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import { rewindChainDatabase, setAside } from "../../storage/indexes/chain_database.ts";
 import { removeRangesAbove } from "../../storage/indexes/history_ranges.ts";
 import { isSqliteUnavailable } from "../../storage/indexes/sqlite.ts";
 import type { Height } from "../../types/ids.ts";
-import { messageOf } from "../command/failure.ts";
 import type { NodeModule } from "../modules/interface.ts";
 import type { Logger } from "../operator/logger.ts";
 import { ACCOUNTS_INDEX } from "./indexer.ts";

@@ -1,7 +1,7 @@
 /** Sets up the decoding of past transactions, and the history of accounts if the configuration enables it. */
 
+import { messageOf } from "../../command/failure.ts";
 import type { SealingBackend } from "../../types/sealing/sealing.ts";
-import { messageOf } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { ChainAccess } from "../ledger/interface.ts";
 import type { NodeApplication } from "../machine/application.ts";

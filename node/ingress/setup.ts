@@ -4,6 +4,7 @@
  *  batches. Open (unencrypted) and sealed (encrypted) transactions have separate admission control. The getters read the current epoch,
  *  since the validator set can change. */
 
+import { prebuiltWorker } from "../../command/prebuild.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { Replica, ReplicaInput } from "../../engine/replica/interface.ts";
@@ -13,7 +14,6 @@ import type { ParsedTransaction } from "../../types/application.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
 import { PRIORITY_BATCH_MAX } from "../../types/transactions/priority.ts";
-import { prebuiltWorker } from "../command/prebuild.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { ADMISSION_LIMITS, INGRESS_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import { unlessFixed } from "../machine/epochs.ts";

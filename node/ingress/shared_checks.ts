@@ -7,10 +7,10 @@
 import { randomInt } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, openSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { messageOf } from "../../command/failure.ts";
 import { type Forgery, SAMPLES_PER_SECOND, SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { Replica } from "../../engine/replica/interface.ts";
 import type { Network } from "../../p2p/interface.ts";
-import { messageOf } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { Logger } from "../operator/logger.ts";
 

@@ -13,9 +13,9 @@
  *  optional thread that takes this work off the consensus loop. */
 
 import { Worker } from "node:worker_threads";
+import { messageOf } from "../../command/failure.ts";
 import { assert } from "../../types/assert.ts";
 import { LABEL_BYTES, SEALED_SIZE_CLASS_MAX, sealedBytesOf } from "../../types/sealing/envelope.ts";
-import { messageOf } from "../command/failure.ts";
 import {
   bytesOf,
   type CheckOutcome,

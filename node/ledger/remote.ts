@@ -1,12 +1,12 @@
 /** TH7: starts the ledger's half on its own thread (thread.ts), and stands in for it on the main thread. Nothing here waits for it. */
 
 import { setImmediate } from "node:timers/promises";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { LedgerClient } from "../../engine/replica/ledger/client.ts";
 import { createLedgerView, type LedgerView } from "../../engine/replica/ledger/view.ts";
 import type { ChunkSource } from "../../storage/interface.ts";
 import { bytesOfChunk, type Chunk } from "../../types/sync/chunk.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
 import { offerReads, type ServedReads } from "../history/thread/reads.ts";
 import { createStoreReads, type StoreReads } from "../history/thread/store_reads.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";

@@ -1,6 +1,7 @@
 /** Creates the application that genesis names, and gives the rest of the node its read access. */
 
 import { randomBytes } from "node:crypto";
+import { CommandFailure } from "../../command/failure.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
 import { finalityOf, isFastFinality } from "../../crypto/planned_finality.ts";
@@ -20,7 +21,6 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { TransactionCodeName } from "../../types/transactions/result_codes.ts";
-import { CommandFailure } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.ts";
 import { switchesOf, withMembers, withSwitch } from "../config/switches.ts";

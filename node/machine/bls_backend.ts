@@ -1,7 +1,7 @@
 /** Chooses the BLS backend: the native one where it loads, else the portable one, which is correct but about fifteen times slower. */
 
+import { messageOf } from "../../command/failure.ts";
 import type { BlsBackend } from "../../types/backends.ts";
-import { messageOf } from "../command/failure.ts";
 
 export interface LoadedBlsBackend {
   readonly suite: BlsBackend;

@@ -1,5 +1,6 @@
 /** Builds everything below the driver: keys, store, the application at the final head, and the replica state machine. */
 
+import { CommandFailure, usageFailure } from "../../command/failure.ts";
 import { createEd25519Signer, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { EpochMachine } from "../../engine/replica/epochs/epoch_machine.ts";
@@ -15,7 +16,6 @@ import type { ApplicationView } from "../../types/application_view.ts";
 import { Height } from "../../types/ids.ts";
 import { domainOf, type SigningDomain } from "../../types/votes/signing.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
-import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { requireCheckpoint } from "../config/checkpoint.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { type NodeIdentity, readIdentity } from "../config/identity.ts";

@@ -1,8 +1,8 @@
 /** Chooses the library that hashes the state tree (L13). */
 
+import { messageOf } from "../../command/failure.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
-import { messageOf } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 
 /** The native hasher where it loads; the portable one gives the same roots more slowly. */

@@ -3,6 +3,7 @@
  *  differ, so a validator that was configured with different markets (X8) recovers once its configuration is fixed. */
 
 import { setImmediate } from "node:timers/promises";
+import { CommandFailure } from "../../command/failure.ts";
 import {
   certifiedHeightOf,
   type RecoveredReplica,
@@ -20,7 +21,6 @@ import type { Store, StoreIdentity } from "../../storage/interface.ts";
 import type { Application } from "../../types/application.ts";
 import { Height } from "../../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
-import { CommandFailure } from "../command/failure.ts";
 import { openFailure, saveFailure } from "../driver/store_errors.ts";
 import { type ReplayedStore, replayStartsOf } from "../history/replay_starts.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";

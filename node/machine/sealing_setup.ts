@@ -4,6 +4,7 @@
  *  The secret sealing key is derived from the validator's Ed25519 seed, so one key file protects everything. It never leaves this
  *  process. */
 
+import { CommandFailure } from "../../command/failure.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { SealingOptions } from "../../engine/replica/sealing/sealing.ts";
 import { type CustodyOptions, createCustody } from "../../engine/sealing/keygen/custody.ts";
@@ -15,7 +16,6 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { Epoch, ValidatorIndex } from "../../types/ids.ts";
 import { type KeyId, SEALING_SUITES, type SealingBackend } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
-import { CommandFailure } from "../command/failure.ts";
 import { SEALING_CONFIG } from "../limits.ts";
 
 /** The sealing setup that is fixed for a node's lifetime. The DKG state is created at each recovery. */

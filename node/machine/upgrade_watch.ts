@@ -1,9 +1,9 @@
 /** Warns the operator about declared modules: a version that an upgrade plan names and this node lacks (UP7), a revision below the
  *  latest (RV2), and handlers that have failed (MK8). */
 
+import { CommandFailure } from "../../command/failure.ts";
 import type { ApplicationView } from "../../types/application_view.ts";
 import { REVISION_MODULES } from "../../types/modules/revision.ts";
-import { CommandFailure } from "../command/failure.ts";
 import type { ExecutionListener } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
 import { describeOlderRevision, outdatedModulesOf, runningModulesOf, VERSIONS_ADVICE } from "../operator/revision_text.ts";

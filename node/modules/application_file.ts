@@ -3,6 +3,7 @@
 
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { CommandFailure } from "../../command/failure.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { applicationState, type DefinedApplication, isApplication, versionsOf } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
@@ -11,7 +12,6 @@ import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { declarationFromJson, declarationToJson } from "../../types/modules/declaration_json.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { CommandFailure } from "../command/failure.ts";
 import { isApplicationFile } from "./application_option.ts";
 import { hangExitObserver } from "./hang_exit.ts";
 import { type CallObserver, observedHandlers } from "./observed_handlers.ts";

@@ -1,7 +1,7 @@
 /** The option `--application`, as the commands share it. It loads nothing, so a wrong option is reported at once. */
 
 import { resolve } from "node:path";
-import { CommandFailure } from "../command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 
 export const APPLICATION_OPTION = {
   type: "string",

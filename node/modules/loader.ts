@@ -3,10 +3,10 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
-import { PROJECT_ROOT } from "../command/paths.ts";
 import type { NodeModuleEntry } from "./entry.ts";
 
 type Named = readonly { readonly id: number }[];

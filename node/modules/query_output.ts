@@ -1,7 +1,7 @@
 /** Checks what the handler of a query has returned against the query's declared output. */
 
+import { messageOf } from "../../command/failure.ts";
 import type { QueryApi, Values } from "../../types/modules/declaration.ts";
-import { messageOf } from "../command/failure.ts";
 
 /** Writing a response trusts its value, and a handler may return anything. Each field explains itself, since its schema may be of another copy of
  *  the package. */

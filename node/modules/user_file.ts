@@ -5,9 +5,9 @@ import module from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
-import { isError, messageOf } from "../command/failure.ts";
-import { moduleFile } from "../command/module_file.ts";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../command/paths.ts";
+import { isError, messageOf } from "../../command/failure.ts";
+import { moduleFile } from "../../command/module_file.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/paths.ts";
 
 export function isFile(path: string): boolean {
   try {

@@ -1,7 +1,7 @@
 /** Connects the detection of a second process with our key (duplicate_nodes.ts) to a running node. */
 
+import { CommandFailure } from "../../command/failure.ts";
 import type { Network } from "../../p2p/interface.ts";
-import { CommandFailure } from "../command/failure.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { Shutdown } from "../shutdown.ts";

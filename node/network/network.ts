@@ -1,6 +1,9 @@
 /** The network of one node, from its configuration and keys. */
 
 import { randomBytes } from "node:crypto";
+import { keepAccepting } from "../../command/accepting.ts";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { lookUpName } from "../../command/names/resolver.ts";
 import { leastDeltaMsOf } from "../../consensus/distance.ts";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
@@ -10,9 +13,6 @@ import { createNetwork } from "../../p2p/network.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import { createBuilderCheck } from "../builder/setup.ts";
-import { keepAccepting } from "../command/accepting.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
-import { lookUpName } from "../command/names/resolver.ts";
 import type { NodeConfig, PeerConfig } from "../config/config.ts";
 import { requireValidatorIndex } from "../config/peer_warnings.ts";
 import { type NodeEpochs, unlessFixed } from "../machine/epochs.ts";

@@ -3,13 +3,13 @@
  *  `requestFailed`. */
 
 import { randomInt } from "node:crypto";
+import { messageOf } from "../../command/failure.ts";
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
-import { messageOf } from "../command/failure.ts";
 import { askOlder } from "./older_peers.ts";
 import { ATTEMPTS_MAX, createPeerChoice, isHelpful } from "./peer_choice.ts";
 import { createRequestSize } from "./request_size.ts";

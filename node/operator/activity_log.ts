@@ -1,9 +1,9 @@
 /** The `info` log of a running node: periodic summaries, connection updates, slashings, and why nothing becomes final. */
 
+import { messageOf } from "../../command/failure.ts";
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import type { NetworkEvent } from "../../p2p/interface.ts";
 import type { SlashRecord } from "../../types/members/member_table.ts";
-import { messageOf } from "../command/failure.ts";
 import { blockTimeMessage } from "../rpc/diagnostics/clock_message.ts";
 import type { Logger } from "./logger.ts";
 

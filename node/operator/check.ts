@@ -1,7 +1,7 @@
 /** `sealstone validator --check`: validates a configuration, its genesis and its keys without starting a node. */
 
+import { formatTable, type JsonChoice, printResult } from "../../command/result.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
 import { readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { findValidatorIndex, readOwnKeys, requirePossession, sealingOf } from "../config/identity.ts";

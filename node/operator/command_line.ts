@@ -3,12 +3,8 @@
 
 import { existsSync } from "node:fs";
 import process from "node:process";
-import { chainIdOf } from "../../crypto/hashes.ts";
-import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN, KEY_FILE_FORMAT } from "../../crypto/key_file.ts";
-import { revisionOf } from "../../crypto/planned_revision.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
-import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
-import { FINALITY_OPTION, finalityChoiceOf } from "../command/finality_option.ts";
+import { CommandFailure, EXIT_CODES, reportFailure } from "../../command/failure.ts";
+import { FINALITY_OPTION, finalityChoiceOf } from "../../command/finality_option.ts";
 import {
   asksForHelp,
   helpOf,
@@ -18,9 +14,13 @@ import {
   readOptionsAndWords,
   required,
   TEXT_OPTION,
-} from "../command/options.ts";
-import { chooseFormat, printResult } from "../command/result.ts";
-import { REVISION_OPTION, revisionChoiceOf } from "../command/revision_option.ts";
+} from "../../command/options.ts";
+import { chooseFormat, printResult } from "../../command/result.ts";
+import { REVISION_OPTION, revisionChoiceOf } from "../../command/revision_option.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN, KEY_FILE_FORMAT } from "../../crypto/key_file.ts";
+import { revisionOf } from "../../crypto/planned_revision.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { readConfig } from "../config/config.ts";
 import type { ValidatorJson } from "../config/genesis_file.ts";
 import { readGenesis, validatorSchema, writeGenesis } from "../config/genesis_file.ts";

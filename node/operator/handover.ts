@@ -1,10 +1,10 @@
 /** `sealstone validator handover` (RS14): asks the signer, with the active node's key, to move the lease to the standby. */
 
 import process from "node:process";
+import { CommandFailure, type FailureCode, usageFailure } from "../../command/failure.ts";
+import { type JsonChoice, printResult } from "../../command/result.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import type { HandoverOutcome } from "../../types/signer/messages.ts";
-import { CommandFailure, type FailureCode, usageFailure } from "../command/failure.ts";
-import { type JsonChoice, printResult } from "../command/result.ts";
 import { readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { signerAccessOf } from "../config/identity.ts";

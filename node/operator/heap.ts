@@ -4,7 +4,7 @@
 
 import process from "node:process";
 import { setFlagsFromString } from "node:v8";
-import { OWN_RUNTIME, type RuntimeName } from "../command/paths.ts";
+import { OWN_RUNTIME, type RuntimeName } from "../../command/paths.ts";
 
 export interface HeapSurroundings {
   readonly runtime: RuntimeName;

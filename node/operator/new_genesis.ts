@@ -1,14 +1,14 @@
 /** Assembles the genesis of a new chain from a template and the validators' public keys. */
 
+import { usageFailure } from "../../command/failure.ts";
+import type { FinalityChoice } from "../../command/finality_option.ts";
+import type { RevisionChoice } from "../../command/revision_option.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
-import { usageFailure } from "../command/failure.ts";
-import type { FinalityChoice } from "../command/finality_option.ts";
-import type { RevisionChoice } from "../command/revision_option.ts";
 import { type ValidatorJson, validatorFromJson } from "../config/genesis_file.ts";
 import { withChosenFinality } from "../config/genesis_finality.ts";
 import { withChosenRevision } from "../config/genesis_revision.ts";

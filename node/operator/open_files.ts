@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import process from "node:process";
+import { systemCodeOf } from "../../command/failure.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
-import { systemCodeOf } from "../command/failure.ts";
 import { RESERVED_FILES, RPC_LIMITS } from "../limits.ts";
 
 export interface SocketBudget {

@@ -2,10 +2,10 @@
  *  file and its static imports must also run on old versions of Node. */
 
 import process from "node:process";
-import { CommandFailure, messageOf, reportFailure } from "../command/failure.ts";
-import { OWN_RUNTIME, type RuntimeName } from "../command/paths.ts";
-import { disableDebuggerSignal } from "../command/signals.ts";
-import { requireSupportedRuntime } from "../command/versions.ts";
+import { CommandFailure, messageOf, reportFailure } from "../../command/failure.ts";
+import { OWN_RUNTIME, type RuntimeName } from "../../command/paths.ts";
+import { disableDebuggerSignal } from "../../command/signals.ts";
+import { requireSupportedRuntime } from "../../command/versions.ts";
 
 /** The prebuilt libsodium addon needs it. */
 const GLIBC_MIN = { major: 2, minor: 33 } as const;

@@ -1,8 +1,8 @@
 /** SL6: checks at startup that lanes which the configuration returns unopened are not already decrypted here. */
 
+import { CommandFailure } from "../../command/failure.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import { Height } from "../../types/ids.ts";
-import { CommandFailure } from "../command/failure.ts";
 
 /** The maximum number of heights in one configuration. It exceeds what a chain orders while its lanes stay unopened. */
 export const RETURNED_HEIGHTS_MAX = 1_024;

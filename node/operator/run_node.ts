@@ -2,8 +2,8 @@
  *  and after a full disk. The calling thread must run nothing else, because every unhandled error in it ends the node. */
 
 import process from "node:process";
+import { EXIT_CODES, exitCodeOf, messageOf } from "../../command/failure.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";
-import { EXIT_CODES, exitCodeOf, messageOf } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { passphraseOfText, readPassphrase } from "../config/passphrase.ts";
 import { withReadFailure } from "../driver/store_errors.ts";

@@ -2,6 +2,7 @@
  *  chain that begins with the resulting state. It needs no key and reads no clock, so operators whose stores end at the same height get
  *  the same chain id. */
 
+import { CommandFailure } from "../../command/failure.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
 import { LedgerServer } from "../../engine/replica/ledger/server.ts";
@@ -15,7 +16,6 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import { domainOf } from "../../types/votes/signing.ts";
-import { CommandFailure } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { openFailure } from "../driver/store_errors.ts";

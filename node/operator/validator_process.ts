@@ -2,9 +2,9 @@
  *  0 stopped as asked, 1 usage, 2 environment, 127 crash, 129 safety: do not restart that one in a loop. */
 
 import process from "node:process";
-import { saveCompileCache } from "../command/compile_cache.ts";
-import { reportFailure } from "../command/failure.ts";
-import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../command/signals.ts";
+import { saveCompileCache } from "../../command/compile_cache.ts";
+import { reportFailure } from "../../command/failure.ts";
+import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../../command/signals.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { withReadFailure } from "../driver/store_errors.ts";
 import { LOG_FLUSH_MS } from "../limits.ts";

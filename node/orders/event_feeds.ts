@@ -1,8 +1,8 @@
 /** OL3, OL8: sends each link the events of its account's orders. Every link has its own position and pace, so nothing is queued and no
  *  height is skipped. A new block is served at once. Longer work, such as catching up, gets a quarter of the thread. */
 
+import { rankOfTrigger, type TriggerFields } from "../../exchange/types/markets/trigger_change.ts";
 import { Height } from "../../types/ids.ts";
-import { rankOfTrigger, type TriggerFields } from "../../types/markets/trigger_change.ts";
 import { startStep } from "../threads/blocked_time.ts";
 import type { EventFeed } from "./interface.ts";
 import type { Link } from "./link.ts";

@@ -1,9 +1,9 @@
 /** What routes, metrics and modules know of a node's order links. */
 
 import type { WebSocket } from "ws";
+import type { TriggerFields } from "../../exchange/types/markets/trigger_change.ts";
 import type { FeeQuote } from "../../types/fees/routes.ts";
 import type { AccountId, Height, TimestampMs } from "../../types/ids.ts";
-import type { TriggerFields } from "../../types/markets/trigger_change.ts";
 import type { OrderLinkLimits } from "./limits.ts";
 
 export interface OrderLinkHost {

@@ -1,10 +1,10 @@
 /** Writes the records that a node sends over an order link. types/rpc/order_link.ts has their layouts. */
 
+import { MARKET_EVENT_BYTES } from "../../exchange/types/markets/market_event.ts";
+import type { TriggerFields } from "../../exchange/types/markets/trigger_change.ts";
 import type { Refusal, TransactionReceipt } from "../../types/application.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
-import { MARKET_EVENT_BYTES } from "../../types/markets/market_event.ts";
-import type { TriggerFields } from "../../types/markets/trigger_change.ts";
 import { ERROR_CODE_FIRST } from "../../types/modules/limits.ts";
 import { HEIGHT_BYTES, HELLO, LANES, NUMBER_BYTES, ORDER_EVENT, PARTY, RECORD_TYPES, RESULT, setLong } from "../../types/rpc/order_link.ts";
 import type { LanePosition, NodeCore } from "../rpc/core.ts";

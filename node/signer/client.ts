@@ -1,6 +1,7 @@
 /** A node's client of its signer. It dials for ever (RS9), reports (RS12), and gives the lease up when the connection ends, a vote or
  *  proposal is refused, or its reports are not confirmed (RS11). RS8: no other request can crowd out a vote. */
 
+import { CommandFailure } from "../../command/failure.ts";
 import { type NoiseKeyPair, noiseKeyPairOf } from "../../crypto/noise.ts";
 import { BOUNDARIES_MAX, type BoundaryProof } from "../../types/blocks/boundary.ts";
 import { type BlockHash, type ChainId, Epoch } from "../../types/ids.ts";
@@ -17,7 +18,6 @@ import {
   type SignResult,
 } from "../../types/signer/messages.ts";
 import type { SigningStop } from "../../types/votes/signing_stop.ts";
-import { CommandFailure } from "../command/failure.ts";
 import type { Logger } from "../operator/logger.ts";
 import { HANDSHAKE_MS } from "./channel.ts";
 import { dialSigner, type SignerLink } from "./dial.ts";

@@ -2,13 +2,13 @@
 
 import { resolve } from "node:path";
 import process from "node:process";
+import { CommandFailure, EXIT_CODES, messageOf, systemCodeOf, usageFailure } from "../../command/failure.ts";
+import { asksForHelp, integerOf, type OptionValues, readOptionsAndWords, required } from "../../command/options.ts";
+import { chooseFormat, printResult } from "../../command/result.ts";
 import type { Files } from "../../storage/files/files.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import { Epoch, View } from "../../types/ids.ts";
 import { meantHint } from "../../types/near.ts";
-import { CommandFailure, EXIT_CODES, messageOf, systemCodeOf, usageFailure } from "../command/failure.ts";
-import { asksForHelp, integerOf, type OptionValues, readOptionsAndWords, required } from "../command/options.ts";
-import { chooseFormat, printResult } from "../command/result.ts";
 import { parseHostPort } from "./channel.ts";
 import { HOST_PORT_RULE } from "./config.ts";
 import { isSignerCommand, SIGNER_COMMANDS, type SignerCommand, signerHelp } from "./options.ts";

@@ -2,10 +2,10 @@
 
 import { join } from "node:path";
 import * as z from "zod";
+import { usageFailure } from "../../command/failure.ts";
 import { NOISE_KEY_BYTES, type NoiseKeyPair, noiseKeyPairOf } from "../../crypto/noise.ts";
 import { tryFromHex } from "../../types/bytes.ts";
 import { SIGNER_LEASE_MS } from "../../types/signer/messages.ts";
-import { usageFailure } from "../command/failure.ts";
 import { resolveConfigPath } from "../config/config_path.ts";
 import { readJsonFile, type Warn } from "../config/json_file.ts";
 import { requirePrivate } from "../config/key_store.ts";

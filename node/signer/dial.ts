@@ -1,11 +1,11 @@
 /** RS7: the node's side of one connection to its signer. */
 
 import { connect } from "node:net";
+import { lookUpName } from "../../command/names/resolver.ts";
 import { type NoiseKeyPair, openNoise } from "../../crypto/noise.ts";
 import { assert } from "../../types/assert.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { FromSigner, ToSigner } from "../../types/signer/messages.ts";
-import { lookUpName } from "../command/names/resolver.ts";
 import { Channel, CLOSED_BY_PEER, HANDSHAKE_MS, newLinkKeys, parseHostPort, RESPONSE_BYTES } from "./channel.ts";
 import { FIELDS_BYTES_MAX } from "./fields.ts";
 import { type Hello, prologueOf, readFromSigner, sendToSigner } from "./wire.ts";

@@ -1,8 +1,8 @@
 /** Changes keys of a configuration file that an operator wrote. */
 
 import { chmodSync, realpathSync, statSync } from "node:fs";
+import { usageFailure } from "../../command/failure.ts";
 import type { Files } from "../../storage/files/files.ts";
-import { usageFailure } from "../command/failure.ts";
 import type { Warn } from "../config/json_file.ts";
 import { readJson } from "../config/json_text.ts";
 import { readTextFile } from "../config/text_file.ts";

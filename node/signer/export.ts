@@ -6,6 +6,7 @@
  *    4. the store loses its mark, and takes the id       the store signs; a repetition never writes to it again
  *    5. the folder loses its key file */
 
+import { CommandFailure, usageFailure } from "../../command/failure.ts";
 import { isBlockJustified, isCertificateValid } from "../../consensus/certificate_check.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { hashHeader } from "../../crypto/hashes.ts";
@@ -20,7 +21,6 @@ import { bytesEqual, fromHex, toHex } from "../../types/bytes.ts";
 import { View } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import { domainOf } from "../../types/votes/signing.ts";
-import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readBytes } from "../config/text_file.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";

@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { basename, dirname, join, resolve } from "node:path";
+import { usageFailure } from "../../command/failure.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, publicKeysOf, type ValidatorKeys } from "../../crypto/key_file.ts";
@@ -14,7 +15,6 @@ import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { StoreId } from "../../types/ids.ts";
 import { STORE_ID_BYTES } from "../../types/members/members.ts";
-import { usageFailure } from "../command/failure.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { readJson } from "../config/json_text.ts";
 import { freshSealing, keyFileText } from "../config/key_store.ts";

@@ -7,6 +7,7 @@
 
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { CommandFailure, usageFailure } from "../../command/failure.ts";
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import type { SignerState, VotedBlock } from "../../engine/signer/interface.ts";
 import { applyChange } from "../../engine/signer/state.ts";
@@ -16,7 +17,6 @@ import { changeSignerMark } from "../../storage/signer_mark.ts";
 import { blockCodec } from "../../types/blocks/block.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
 import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
-import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { readKeyFile } from "../config/key_store.ts";

@@ -2,11 +2,11 @@
  *  handshakes, their time, and the share of the processor for their key agreements. An admitted connection is never pushed out by them. */
 
 import { type AddressInfo, createServer, type Socket } from "node:net";
+import { keepAccepting } from "../../command/accepting.ts";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { type NoiseKeyPair, receiveNoise } from "../../crypto/noise.ts";
 import { bytesEqual, toHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
-import { keepAccepting } from "../command/accepting.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
 import { Channel, type ChannelMessage, formatHostPort, HANDSHAKE_MS, newLinkKeys, OPENING_BYTES } from "./channel.ts";
 import { prologueOf, TO_SIGNER_BYTES_MAX } from "./wire.ts";
 

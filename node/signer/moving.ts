@@ -2,6 +2,7 @@
 
 import { realpathSync } from "node:fs";
 import { basename, dirname, parse } from "node:path";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { StoreError } from "../../storage/errors.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { FileStoreOptions } from "../../storage/file_store_options.ts";
@@ -10,7 +11,6 @@ import { readIdentity, type StoredIdentity } from "../../storage/files/identity_
 import type { Store } from "../../storage/interface.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import { Epoch, View } from "../../types/ids.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { Warn } from "../config/json_file.ts";
 import { openFailure } from "../driver/store_errors.ts";

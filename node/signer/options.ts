@@ -1,8 +1,8 @@
 /** The commands of `sealstone signer`, with their options and help. */
 
-import { helpOf, JSON_OPTION, type OptionTable, TEXT_OPTION } from "../command/options.ts";
-import { manualPath } from "../command/paths.ts";
-import { formatTable } from "../command/result.ts";
+import { helpOf, JSON_OPTION, type OptionTable, TEXT_OPTION } from "../../command/options.ts";
+import { manualPath } from "../../command/paths.ts";
+import { formatTable } from "../../command/result.ts";
 
 const FORMAT = { json: JSON_OPTION, text: TEXT_OPTION } as const;
 const PASSPHRASE = {

@@ -1,9 +1,9 @@
 /** `sealstone signer run`: a signer as a process, until a signal or a failed write ends it. */
 
 import process from "node:process";
-import { EXIT_CODES } from "../command/failure.ts";
-import { isForPeople } from "../command/result.ts";
-import { closeUnaskedDebugger } from "../command/signals.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
+import { isForPeople } from "../../command/result.ts";
+import { closeUnaskedDebugger } from "../../command/signals.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { tuneHeap } from "../operator/heap.ts";
 import { createLogStream } from "../operator/log_stream.ts";

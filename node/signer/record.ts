@@ -2,13 +2,13 @@
  *  beside it against damage at its end, and the `counterFile` on another disk against a restored copy of the folder. */
 
 import { dirname, join } from "node:path";
+import { CommandFailure } from "../../command/failure.ts";
 import type { SignerChange } from "../../engine/signer/interface.ts";
 import { StoreError } from "../../storage/errors.ts";
 import type { Files } from "../../storage/files/files.ts";
 import type { StoredIdentity } from "../../storage/files/identity_file.ts";
 import { CounterFile, type CounterReading, readCounter } from "../../storage/logs/counter_file.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
-import { CommandFailure } from "../command/failure.ts";
 import type { BlocksPlace } from "./block_files.ts";
 import { Journal, type JournalContent, readJournal } from "./journal.ts";
 import type { SignerRecord } from "./record_format.ts";

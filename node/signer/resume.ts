@@ -1,10 +1,10 @@
 /** `sealstone signer resume`: ends a stop above the chain's position (RS6), corrects that position, or dismisses a false stop (RS18). */
 
 import * as z from "zod";
+import { CommandFailure, messageOf, usageFailure } from "../../command/failure.ts";
 import type { SignerState } from "../../engine/signer/interface.ts";
 import { epochOf, resumedState } from "../../engine/signer/state.ts";
 import { type ChainId, Epoch, View } from "../../types/ids.ts";
-import { CommandFailure, messageOf, usageFailure } from "../command/failure.ts";
 import { readSignerConfig } from "./config.ts";
 import { RecordFile, readRecord, withFolderLocked } from "./record.ts";
 import { requireActive } from "./start.ts";

@@ -1,5 +1,6 @@
 /** Starts a signer from its folder. This file and what it imports are all that runs beside the keys: no libp2p, no RPC, no ledger. */
 
+import { CommandFailure, messageOf, usageFailure } from "../../command/failure.ts";
 import { createEd25519Signer, ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import type { VotedBlock } from "../../engine/signer/interface.ts";
 import { createSignerMachine } from "../../engine/signer/signer.ts";
@@ -7,7 +8,6 @@ import type { Files } from "../../storage/files/files.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
-import { CommandFailure, messageOf, usageFailure } from "../command/failure.ts";
 import { readKeyFile } from "../config/key_store.ts";
 import type { Passphrase } from "../config/passphrase.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";

@@ -1,13 +1,13 @@
 /** The commands that work on a signer's folder alone: `status`, `init`, `add-node` and `reset` (RS5). */
 
 import { join } from "node:path";
+import { usageFailure } from "../../command/failure.ts";
+import { formatTable } from "../../command/result.ts";
 import { epochOf } from "../../engine/signer/state.ts";
 import type { Files } from "../../storage/files/files.ts";
 import { toHex } from "../../types/bytes.ts";
 import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import type { SigningStop } from "../../types/votes/signing_stop.ts";
-import { usageFailure } from "../command/failure.ts";
-import { formatTable } from "../command/result.ts";
 import { PASSPHRASE_ENV } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import type { Warn } from "../config/json_file.ts";

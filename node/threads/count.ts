@@ -2,7 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import process from "node:process";
-import { usageFailure } from "../command/failure.ts";
+import { usageFailure } from "../../command/failure.ts";
 
 /** With `"threads": n`, the first n get a thread each, and the others share the main thread. */
 export const THREAD_NAMES = ["ledger", "history", "admission"] as const;

@@ -1,7 +1,7 @@
 /** TH3: errors as plain data. The runtimes' own copies lose the exit code, and the fields that show a full disk. */
 
+import { CommandFailure, type FailureCode, failureOf } from "../../command/failure.ts";
 import { MissingModulesError } from "../../types/modules/missing_modules.ts";
-import { CommandFailure, type FailureCode, failureOf } from "../command/failure.ts";
 
 export interface ErrorData {
   readonly message: string;

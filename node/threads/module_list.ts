@@ -1,9 +1,9 @@
 /** TH4: code cannot be sent to a thread, so the thread imports the release's modules and the operator's application again. */
 
 import { join } from "node:path";
+import { CommandFailure, usageFailure } from "../../command/failure.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
-import { CommandFailure, usageFailure } from "../command/failure.ts";
-import { PROJECT_ROOT } from "../command/paths.ts";
 import { readBytesSync } from "../config/text_file.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 

@@ -2,8 +2,8 @@
  *  thread, so a message must be plain data that its sender never changes or reads again. */
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, type Transferable } from "node:worker_threads";
+import { OWN_RUNTIME } from "../../command/paths.ts";
 import { assert } from "../../types/assert.ts";
-import { OWN_RUNTIME } from "../command/paths.ts";
 import { blockOn } from "./blocked_time.ts";
 
 export interface SendOptions {

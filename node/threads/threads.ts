@@ -3,11 +3,11 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Transferable, Worker } from "node:worker_threads";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { moduleFile } from "../../command/module_file.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
+import { prebuiltWorker, THREAD_PROGRAM } from "../../command/prebuild.ts";
 import { assert } from "../../types/assert.ts";
-import { CommandFailure, messageOf } from "../command/failure.ts";
-import { moduleFile } from "../command/module_file.ts";
-import { PROJECT_ROOT } from "../command/paths.ts";
-import { prebuiltWorker, THREAD_PROGRAM } from "../command/prebuild.ts";
 import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS, THREAD_RESOURCE_LIMITS } from "../limits.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";

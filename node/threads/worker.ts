@@ -2,9 +2,9 @@
 
 import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
+import { saveCompileCache } from "../../command/compile_cache.ts";
+import { useResolver } from "../../command/names/resolver.ts";
 import { assert } from "../../types/assert.ts";
-import { saveCompileCache } from "../command/compile_cache.ts";
-import { useResolver } from "../command/names/resolver.ts";
 import { useNativeBytes } from "../machine/native_bytes.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { BUSY_NOTE_MS, noteBusyTime } from "./busy_time.ts";

@@ -3,8 +3,11 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailure, messageOf } from "../../node/command/failure.ts";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import { type OrdersTiming, ordersSideOf } from "../../exchange/scripts/bench/orders/index.ts";
+import { ordersRowsOf, rowOf } from "../../exchange/scripts/bench/orders/rows.ts";
+import { comparePerpetuals, PERPETUALS_ROW } from "../../exchange/scripts/bench/perpetuals_row.ts";
 import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { type Checkout, INSTALL, withCheckout } from "./checkout.ts";
 import { runChild } from "./child.ts";
@@ -13,9 +16,6 @@ import { type ComparedRow, type Comparison, compareRow, type Row, type Side } fr
 import { compareEncryption, ENCRYPTION_ROW } from "./encryption_row.ts";
 import { compareFirstBlocks, FIRST_BLOCK_ROW } from "./first_block.ts";
 import { untilInterrupted } from "./harness.ts";
-import { type OrdersTiming, ordersSideOf } from "./orders/index.ts";
-import { ordersRowsOf, rowOf } from "./orders/rows.ts";
-import { comparePerpetuals, PERPETUALS_ROW } from "./perpetuals_row.ts";
 import { SIGNERS_ROWS, signersSideOf } from "./signers_rate.ts";
 import { compareStarts, START_ROW } from "./start.ts";
 import { compareWarmOrders, compareWarmPayloads, WARM_ORDERS, WARM_PAYLOADS, type WarmRowsPlan } from "./warm_rows.ts";

@@ -5,9 +5,9 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { hashHeader, validatorSetContext } from "../../crypto/hashes.ts";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import {

@@ -3,8 +3,8 @@
 
 import { existsSync, mkdirSync, renameSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CommandFailure, messageOf, usageFailure } from "../../node/command/failure.ts";
-import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { CommandFailure, messageOf, usageFailure } from "../../command/failure.ts";
+import { OWN_RUNTIME } from "../../command/runtimes.ts";
 import { type ChildResult, runChild } from "./child.ts";
 import { TESTNET_SCRIPT } from "./cluster.ts";
 import { inDirectory } from "./harness.ts";
@@ -94,3 +94,6 @@ async function attempt([command, ...args]: Command, cwd: string, { signal }: Che
     throw new CommandFailure("environment", `--against needs ${command}, which did not start: ${messageOf(cause)}`, { cause });
   }
 }
+
+/** The path of one of today's files in a checkout. Releases up to 0.7.0 have the exchange's folders at the top level. */
+export const pathIn = (root: string, path: string): string => (existsSync(join(root, "exchange")) ? path : path.replace(/^exchange\//, ""));

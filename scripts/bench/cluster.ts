@@ -1,9 +1,9 @@
 /** Benchmarks of a whole cluster: each is one run of the testnet as a child process, read from the last line that it prints
  *  with `--json`. Four validators, whatever this machine has in cores: they share them, as the figures say. */
 
-import type { MarketsSummary } from "../../modules/markets/sim/testnet/tally.ts";
-import { EXIT_CODES } from "../../node/command/failure.ts";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import type { MarketsSummary } from "../../exchange/modules/markets/sim/testnet/tally.ts";
 import type { WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { runChild } from "./child.ts";
 import { type Figure, figure, quotient } from "./report.ts";

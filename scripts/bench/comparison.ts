@@ -1,6 +1,6 @@
 /** The rows on which two commits are compared, the order of their runs, and the table of ratios. It starts no process. */
 
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import type { TestnetSummary } from "./cluster.ts";
 import { numberOf } from "./report.ts";
 

@@ -4,7 +4,7 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import type { CalibrationName } from "./calibration.ts";
 import type { Figure } from "./report.ts";
 
@@ -77,19 +77,19 @@ const OWN_BENCHES: readonly ComponentBench[] = [
     name: "markets",
     about: `order books with a thousand and with ${MARKET_ORDERS} resting orders, events and state tree included, without signatures`,
     relativeTo: "hash64Us",
-    run: async () => (await import("./markets_bench.ts")).benchMarkets({ orders: MARKET_ORDERS }),
+    run: async () => (await import("../../exchange/scripts/bench/markets_bench.ts")).benchMarkets({ orders: MARKET_ORDERS }),
   },
   {
     name: "auctions",
     about: "version 2 of the markets beside version 1, and an auction of 16,384 orders",
     relativeTo: "hash64Us",
-    run: async () => (await import("./markets_2_bench.ts")).benchMarkets2(),
+    run: async () => (await import("../../exchange/scripts/bench/markets_2_bench.ts")).benchMarkets2(),
   },
   {
     name: "shards",
     about: "two busy markets on two threads beside one, and the move of a market with 10,000 orders",
     relativeTo: "hash64Us",
-    run: async () => (await import("./shards_bench.ts")).benchShards(),
+    run: async () => (await import("../../exchange/scripts/bench/shards_bench.ts")).benchShards(),
   },
   {
     name: "sealing",
@@ -122,13 +122,13 @@ const OWN_BENCHES: readonly ComponentBench[] = [
     name: "hyperliquid",
     about: "what the gateway for Hyperliquid's API adds to an order, and whether it keeps up with 200 a second",
     relativeTo: "finalityPathUs",
-    run: async () => (await import("./hyperliquid_bench.ts")).benchHyperliquid({ pairs: 2_000, seconds: 10 }),
+    run: async () => (await import("../../exchange/scripts/bench/hyperliquid_bench.ts")).benchHyperliquid({ pairs: 2_000, seconds: 10 }),
   },
   {
     name: "indexer",
     about: "the back office on SQLite and PostgreSQL: catching up, its lag at 2,000 orders a second, and its memory",
     relativeTo: "hash64Us",
-    run: async () => (await import("./indexer_bench.ts")).benchIndexer({ orders: 100_000 }),
+    run: async () => (await import("../../exchange/scripts/bench/indexer_bench.ts")).benchIndexer({ orders: 100_000 }),
   },
   {
     name: "browser",
@@ -146,7 +146,7 @@ const OWN_BENCHES: readonly ComponentBench[] = [
 
 /** A module lists its benchmarks in `bench/index.ts`. They are found by path, because they use test fixtures, which the package lacks. */
 export async function listComponentBenches(): Promise<readonly ComponentBench[]> {
-  const paths = globSync("modules/*/bench/index.ts", { cwd: PROJECT_ROOT }).sort();
+  const paths = globSync("{,exchange/}modules/*/bench/index.ts", { cwd: PROJECT_ROOT }).sort();
   const lists: readonly { readonly benches: readonly ComponentBench[] }[] = await Promise.all(
     paths.map((path) => import(pathToFileURL(join(PROJECT_ROOT, path)).href)),
   );

@@ -7,8 +7,8 @@ import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, symlinkSync, wr
 import { basename, join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { OWN_RUNTIME, scriptArgs } from "../../node/command/runtimes.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { OWN_RUNTIME, scriptArgs } from "../../command/runtimes.ts";
 import type { Checkout } from "./checkout.ts";
 import { runChild } from "./child.ts";
 import { type ComparedRow, compareRow, type Row, type Side } from "./comparison.ts";

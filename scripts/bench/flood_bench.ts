@@ -2,14 +2,14 @@
  *  comes from this process, which shares the machine with four validators. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { cancelOrder, deposit, openSubaccount, placeOrder } from "../../client/market_operations.ts";
 import { signOpen } from "../../client/open.ts";
 import { transfer } from "../../client/operations.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { feeFor } from "../../client/seal.ts";
+import { cancelOrder, deposit, openSubaccount, placeOrder } from "../../exchange/client/market_operations.ts";
+import { DEPOSIT, FIRST_PRICE } from "../../exchange/testnet/market_parameters.ts";
 import type { Testnet, TestnetAccount } from "../../testnet/embedded.ts";
 import { startFlood } from "../../testnet/flood/flood.ts";
-import { DEPOSIT, FIRST_PRICE } from "../../testnet/modules/market_parameters.ts";
 import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Height } from "../../types/ids.ts";

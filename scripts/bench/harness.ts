@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { END_SIGNALS } from "../../node/command/run.ts";
+import { END_SIGNALS } from "../../command/run.ts";
 
 export function medianOf(samples: readonly number[]): number {
   const sorted = [...samples].sort((a, b) => a - b);

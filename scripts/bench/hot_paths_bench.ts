@@ -5,7 +5,8 @@ import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { transfer } from "../../client/operations.ts";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
+import type * as MarketsBench from "../../exchange/scripts/bench/markets_bench.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { type AccountId, Height } from "../../types/ids.ts";
@@ -13,7 +14,6 @@ import { buildTransaction } from "../../types/transactions/transaction.ts";
 import { INSTALL, withCheckout } from "./checkout.ts";
 import { medianOf, untilInterrupted } from "./harness.ts";
 import type { loadHasher } from "./ledger_bench.ts";
-import type * as MarketsBench from "./markets_bench.ts";
 
 const PATHS = ["transferUs", "placeUs", "quoteUs", "cancelUs", "fillUs"] as const;
 type Times = Readonly<Record<(typeof PATHS)[number], number>>;

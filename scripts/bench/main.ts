@@ -3,10 +3,24 @@
  *  Nothing fails for being slow, except under `--hold`. */
 
 import { cpus, platform, release } from "node:os";
-import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
-import { choiceOf, helpOf, integerOf, readOptions } from "../../node/command/options.ts";
-import { INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { EXIT_CODES, usageFailure } from "../../command/failure.ts";
+import { choiceOf, helpOf, integerOf, readOptions } from "../../command/options.ts";
+import { INTERRUPTED_EXIT_CODE, runCommand } from "../../command/run.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
+import { measureCpuOrders } from "../../exchange/scripts/bench/cpu_orders/index.ts";
+import {
+  CPU_ORDERS,
+  CPU_ORDERS_OPTIONS,
+  type CpuOrdersOptions,
+  readCpuOrdersOptions,
+  userPath,
+} from "../../exchange/scripts/bench/cpu_orders/options.ts";
+import { FLOODED_PERPS_BENCH } from "../../exchange/scripts/bench/flooded_perps.ts";
+import type { HoldPlan } from "../../exchange/scripts/bench/orders/hold.ts";
+import { holdOrders, measureOrders, ORDERS_BENCH, type OrdersTiming } from "../../exchange/scripts/bench/orders/index.ts";
+import { ORDERS_ROWS, ordersRowsOf, rowOf } from "../../exchange/scripts/bench/orders/rows.ts";
+import { STEPS } from "../../exchange/scripts/bench/orders/steps.ts";
+import { PERPETUALS_ROW } from "../../exchange/scripts/bench/perpetuals_row.ts";
 import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { type ComparisonPlan, compareWith } from "./against.ts";
 import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
@@ -16,21 +30,13 @@ import { CLOSED_BENCH } from "./closed_bench.ts";
 import { CLUSTER_BENCHES } from "./cluster.ts";
 import { type Comparison, describeComparison, describeRows, ROWS } from "./comparison.ts";
 import { figuresOf, listComponentBenches } from "./components.ts";
-import { measureCpuOrders } from "./cpu_orders/index.ts";
-import { CPU_ORDERS, CPU_ORDERS_OPTIONS, type CpuOrdersOptions, readCpuOrdersOptions, userPath } from "./cpu_orders/options.ts";
 import { ENCRYPTION_ROW } from "./encryption_row.ts";
 import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FIRST_BLOCK_ROW } from "./first_block.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
-import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
 import { FLOOR_BENCH } from "./floor/index.ts";
 import { Interrupted } from "./harness.ts";
 import { ONE_BUILDER_BENCH } from "./one_builder.ts";
-import type { HoldPlan } from "./orders/hold.ts";
-import { holdOrders, measureOrders, ORDERS_BENCH, type OrdersTiming } from "./orders/index.ts";
-import { ORDERS_ROWS, ordersRowsOf, rowOf } from "./orders/rows.ts";
-import { STEPS } from "./orders/steps.ts";
-import { PERPETUALS_ROW } from "./perpetuals_row.ts";
 import { measureProcessorTime, PROCESSOR_PLANS } from "./processor_time.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
 import { REPLICATE_BENCH } from "./replicate_bench.ts";
@@ -206,7 +212,11 @@ async function measure(options: Options): Promise<number> {
   }
   const { orders, hold, pages } = options;
   if (pages !== undefined)
-    sections.push(await sectionOf(PAGES_BENCH, async () => (await import("./pages/index.ts")).measurePages({ ...options, ...pages, say })));
+    sections.push(
+      await sectionOf(PAGES_BENCH, async () =>
+        (await import("../../exchange/scripts/bench/pages/index.ts")).measurePages({ ...options, ...pages, say }),
+      ),
+    );
   if (hold !== undefined) {
     const about = `${hold.perSecond} orders a second for ${hold.seconds} s, across a killed validator`;
     let failure: string | undefined;

@@ -4,8 +4,8 @@
 import { appendFileSync } from "node:fs";
 import { constants, PerformanceObserver } from "node:perf_hooks";
 import process from "node:process";
+import { OWN_RUNTIME } from "../../command/paths.ts";
 import { MODULES } from "../../modules/index.ts";
-import { OWN_RUNTIME } from "../../node/command/paths.ts";
 import type { AdmissionLimits } from "../../node/ingress/admission_control.ts";
 import { ADMISSION_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../node/limits.ts";
 import { launch } from "../../testnet/launcher.ts";

@@ -4,8 +4,8 @@
 
 import { setTimeout } from "node:timers/promises";
 import { builderRegister, builderUnbond } from "../../client/operations.ts";
+import { OWN_RUNTIME } from "../../command/runtimes.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { sendAsBuilder, startBuilders } from "../../testnet/builders/builders.ts";
 import { createTransferSource, type TransactionSource } from "../../testnet/load/transactions.ts";
 import { createRpcClient } from "../../testnet/monitor/rpc_client.ts";

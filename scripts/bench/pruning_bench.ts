@@ -2,11 +2,11 @@
  *  as they are taken, the figures to standard output. Run: node scripts/bench/pruning_bench.ts --help */
 
 import process from "node:process";
-import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
-import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";
-import { createOutput, type Output } from "../../node/command/output.ts";
-import { printResult } from "../../node/command/result.ts";
-import { runCommand } from "../../node/command/run.ts";
+import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
+import { helpOf, integerOf, readOptions } from "../../command/options.ts";
+import { createOutput, type Output } from "../../command/output.ts";
+import { printResult } from "../../command/result.ts";
+import { runCommand } from "../../command/run.ts";
 import { addHistograms, EMPTY_HISTOGRAM, type Histogram, percentile, subtractHistograms } from "../../testnet/monitor/histogram.ts";
 import { OPERATIONS_MAX } from "../../testnet/options/options.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";

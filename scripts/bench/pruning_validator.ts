@@ -4,8 +4,8 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { reportFailure } from "../../command/failure.ts";
 import { MODULES } from "../../modules/index.ts";
-import { reportFailure } from "../../node/command/failure.ts";
 import { HEIGHT_DISTANCES } from "../../node/limits.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { openFileStore } from "../../storage/file_store.ts";

@@ -5,7 +5,7 @@
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ByzantineRole } from "../../chaos/scenario/manifest.ts";
-import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME } from "../../command/runtimes.ts";
 import type { LiveCommand, ProcessAct } from "../../testnet/control/commands.ts";
 import { claimDirectory, testnetDirectoryOf } from "../../testnet/control/directories.ts";
 import { type KeptTestnet, keepTestnet } from "../../testnet/control/keeper.ts";

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
 import { runChild } from "./child.ts";
 import type { ClusterBench } from "./cluster.ts";
 import type { LoadPlan, LoadResult } from "./replicate_load.ts";

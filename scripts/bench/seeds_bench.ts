@@ -4,7 +4,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
 import { runChild } from "./child.ts";
 
 export interface SeedsBenchReport {

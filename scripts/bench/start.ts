@@ -6,7 +6,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
-import { commandLineOf } from "../../node/command/runtimes.ts";
+import { commandLineOf } from "../../command/runtimes.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { THREAD_NAMES } from "../../node/threads/count.ts";

@@ -1,9 +1,9 @@
 /** Throughput, finality and memory at fixed loads, in about ten minutes: `npx node scripts/bench/table.ts`. One run of the testnet for each row, printed as Markdown when it ends.
  *  It means something only on a machine that does nothing else. */
 
-import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
-import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";
-import { runCommand } from "../../node/command/run.ts";
+import { CommandFailure, EXIT_CODES, messageOf } from "../../command/failure.ts";
+import { helpOf, integerOf, readOptions } from "../../command/options.ts";
+import { runCommand } from "../../command/run.ts";
 import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { runTestnet, type TestnetSummary } from "./cluster.ts";
 import { WARM_UP_SECONDS_MAX } from "./warm_ups.ts";

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { systemCodeOf } from "../../node/command/failure.ts";
+import { systemCodeOf } from "../../command/failure.ts";
 
 /** `v8` are the compiler's and the garbage collector's threads. `workers` are all others: signature threads, and the runtime's for files. */
 export type ThreadKind = "main" | "workers" | "v8";

@@ -1,6 +1,6 @@
 /** SP25: compares two running clusters under one load. It starts no process. */
 
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { type ComparedRow, compareRow, describeRows, type Row, type Side } from "./comparison.ts";
 

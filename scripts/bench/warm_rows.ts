@@ -1,12 +1,12 @@
 /** The rows `warm-orders` and `warm-payloads` of `--against`. Each side brings its validators and its SDK, and this checkout gives both
  *  the load and the warm-up (SP25). */
 
+import { runStep, type Target, targetOf, warmUpStep } from "../../exchange/scripts/bench/orders/measure.ts";
+import { STEPS, type Step, type StepResult } from "../../exchange/scripts/bench/orders/steps.ts";
+import { importFrom, withVenue } from "../../exchange/scripts/bench/orders/venue.ts";
 import type { Checkout } from "./checkout.ts";
 import type { ComparedRow, Row } from "./comparison.ts";
 import type { MeasuredCluster } from "./measured_cluster.ts";
-import { runStep, type Target, targetOf, warmUpStep } from "./orders/measure.ts";
-import { STEPS, type Step, type StepResult } from "./orders/steps.ts";
-import { importFrom, withVenue } from "./orders/venue.ts";
 import { processorFiguresOf } from "./processor_figures.ts";
 import { createProcessorLoad, PAYLOADS_PLAN } from "./processor_time.ts";
 import type { Figure } from "./report.ts";

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { createOutput } from "../../node/command/output.ts";
-import { isForPeople } from "../../node/command/result.ts";
+import { createOutput } from "../../command/output.ts";
+import { isForPeople } from "../../command/result.ts";
 import type { DriverName } from "./options.ts";
 
 export interface ListedScenario {

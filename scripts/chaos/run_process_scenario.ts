@@ -3,7 +3,7 @@
 import { type LoadedChoice, withChosen } from "../../chaos/modules/choice.ts";
 import { runProbe } from "../../chaos/modules/probe.ts";
 import { scenario } from "../../chaos/scenario/build.ts";
-import { findRuntime } from "../../node/command/runtimes.ts";
+import { findRuntime } from "../../command/runtimes.ts";
 import { planModules } from "../../testnet/modules/module_testnet.ts";
 import { type ProcessRunOptions, runProcesses } from "../../testnet/scenarios/process_run.ts";
 import { hasOwnLoad, loadedBy } from "../../testnet/scenarios/process_scenarios/loading.ts";

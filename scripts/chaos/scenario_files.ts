@@ -3,7 +3,7 @@
 import { isScenarioPath } from "../../chaos/scenario/library.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import { readScenarioFile, type ScenarioFileResult } from "../../chaos/scenario/read_file.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 
 /** Throws CommandFailure "usage" with the mistakes. */
 export function requireScenario(name: string, read: ScenarioFileResult): Scenario {

@@ -8,7 +8,7 @@ import type { Fault, FaultType, Scenario } from "../../chaos/scenario/manifest.t
 import { QUIET_MS, roundsOf, type SoakOptions } from "../../chaos/scenario/soak/soak_scenario.ts";
 import { occurrencesOf } from "../../chaos/scenario/unfold.ts";
 import { effectsOf } from "../../chaos/verdict/effects.ts";
-import { formatDuration } from "../../node/command/duration.ts";
+import { formatDuration } from "../../command/duration.ts";
 import { obstacleIf } from "../../testnet/scenarios/parts/part.ts";
 
 /** The faults that drivers prepare, and that a soak can repeat all the same. After the others the validator stays down, or they name one

@@ -4,9 +4,14 @@ import "./glob.ts";
 import type { Panel } from "../../client/dashboard/panel.ts";
 import { startDashboard } from "../../client/dashboard/start.tsx";
 
-import.meta.glob("../../modules/*/panel/*.css", { eager: true });
+import.meta.glob(["../../exchange/modules/*/panel/*.css", "../../modules/*/panel/*.css"], { eager: true });
 
 await startDashboard({
-  panels: Object.values(import.meta.glob<Panel | Panel[]>("../../modules/*/panel/index.tsx", { eager: true, import: "panel" })).flat(),
+  panels: Object.values(
+    import.meta.glob<Panel | Panel[]>(["../../exchange/modules/*/panel/index.tsx", "../../modules/*/panel/index.tsx"], {
+      eager: true,
+      import: "panel",
+    }),
+  ).flat(),
   createWorker: () => new Worker(new URL("./worker.ts", import.meta.url), { type: "module" }),
 });

@@ -49,7 +49,7 @@ const withoutChartMethods = {
   name: "without-chart-methods",
   transform(code, id) {
     if (!id.includes("/lightweight-charts/")) return undefined;
-    const callers = readFileSync(fileOf("../../modules/markets/panel/candle_chart.ts"), "utf8");
+    const callers = readFileSync(fileOf("../../exchange/modules/markets/panel/candle_chart.ts"), "utf8");
     return withoutUnnamedMethods({ code, program: this.parse(code), callers });
   },
 };

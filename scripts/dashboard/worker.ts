@@ -3,4 +3,11 @@
 import "./glob.ts";
 import { serveTasks, type Tasks } from "../../client/dashboard/proof/worker.ts";
 
-serveTasks(Object.values(import.meta.glob<Tasks>("../../modules/*/panel/worker.ts", { eager: true, import: "tasks" })));
+serveTasks(
+  Object.values(
+    import.meta.glob<Tasks>(["../../exchange/modules/*/panel/worker.ts", "../../modules/*/panel/worker.ts"], {
+      eager: true,
+      import: "tasks",
+    }),
+  ),
+);

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 
 const BLOCK_MARKERS = ["file", "continue", "background", "fails", "output", "skip", "tested-by"] as const;
 type MarkerName = (typeof BLOCK_MARKERS)[number];

@@ -3,9 +3,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { earlierNamesOf } from "../../cli/program.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
+import { loadCommands } from "../../command/sdk/commands.ts";
 import { MODULES } from "../../modules/index.ts";
-import { loadCommands } from "../../node/cli/commands.ts";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { checkTestsOf, manualPages, readPage } from "./blocks.ts";
 import { checkBackgroundJobs, checkCommandLines, checkEarlierNames, checkEarlierReleases } from "./command_lines.ts";
 import { checkFirstPages } from "./first_pages.ts";

@@ -1,6 +1,6 @@
 /** Checks the `sealstone` commands and flags that a page shows against the help texts, without running them. */
 
-import { type EarlierNames, withCurrentName } from "../../node/cli/commands.ts";
+import { type EarlierNames, withCurrentName } from "../../command/sdk/commands.ts";
 import type { Page } from "./blocks.ts";
 import type { HelpText } from "./help_texts.ts";
 

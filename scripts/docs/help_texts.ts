@@ -5,11 +5,11 @@ import process from "node:process";
 import type { Command } from "commander";
 import { LARGE_COMMANDS } from "../../cli/large_commands.ts";
 import { createProgram } from "../../cli/program.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { HELP_COLUMNS_MAX } from "../../command/options.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import { loadCommands } from "../../command/sdk/commands.ts";
 import { MODULES } from "../../modules/index.ts";
-import { loadCommands } from "../../node/cli/commands.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { HELP_COLUMNS_MAX } from "../../node/command/options.ts";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../gate/environment.ts";
 import { runBounded, runProcess } from "../gate/processes.ts";
 

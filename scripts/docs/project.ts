@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { DEFAULT_URL } from "../../client/testnet.ts";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import type { Page } from "./blocks.ts";
 import { quote, type Terminal, TRANSCRIPT_VARIABLE } from "./terminal.ts";
 

@@ -4,7 +4,7 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../node/command/run.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../command/run.ts";
 import { GATE_ENVIRONMENT } from "../gate/environment.ts";
 import { runBounded } from "../gate/processes.ts";
 import { hasBlocksToRun, type Page, parsePage } from "./blocks.ts";

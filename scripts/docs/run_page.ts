@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { unreachable } from "../../types/assert.ts";
 import { actionOf, type Block, NUMBERS_VARY, type Page } from "./blocks.ts";
 import { findMissingLine } from "./expected_output.ts";

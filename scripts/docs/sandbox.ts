@@ -7,8 +7,8 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { DEFAULT_URL } from "../../client/testnet.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import { canBind } from "../../testnet/network/ports.ts";
 import { openTerminal, quote, type Terminal, waitUntil } from "./terminal.ts";
 

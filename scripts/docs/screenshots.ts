@@ -7,7 +7,7 @@ import { buildSync } from "esbuild";
 import type { BrowserContext, Page } from "playwright-core";
 import { accountFromSeed, createRpc, createTrader, generateSeed, linked, openAccount, transfer } from "../../client/index.ts";
 import { testnetAccount } from "../../client/testnet.ts";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { openBrowser } from "../bench/chromium.ts";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { systemCodeOf } from "../../node/command/failure.ts";
+import { systemCodeOf } from "../../command/failure.ts";
 import { assert } from "../../types/assert.ts";
 
 export interface Job {

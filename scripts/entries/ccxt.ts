@@ -1,8 +1,8 @@
 /** `sealstone/ccxt` for `import`. */
 
 import type { Exchange } from "ccxt";
-import { exchangeClassOf } from "../../integrations/ccxt/exchange.ts";
-import { type Library, MISSING_LIBRARY, type Params } from "../../integrations/ccxt/library.ts";
+import { exchangeClassOf } from "../../exchange/integrations/ccxt/exchange.ts";
+import { type Library, MISSING_LIBRARY, type Params } from "../../exchange/integrations/ccxt/library.ts";
 
 // Only its default export has CCXT's constants.
 const loaded: unknown = await import("ccxt").catch(importInstalled).catch((cause: unknown) => {
@@ -14,9 +14,7 @@ export const sealstone: new (config?: Params) => Exchange = exchangeClassOf((loa
 
 /** The copy of `sealstone install`. The imports are computed, so that a bundle for browsers gets no part of Node. */
 async function importInstalled(cause: unknown): Promise<unknown> {
-  const peers = (await import(
-    new URL("../../node/command/peers.ts", import.meta.url).href
-  )) as typeof import("../../node/command/peers.ts");
+  const peers = (await import(new URL("../../command/peers.ts", import.meta.url).href)) as typeof import("../../command/peers.ts");
   const folder = peers.findPeerFolder("ccxt");
   if (folder === undefined) throw cause;
   return import(peers.importUrlOf(folder));

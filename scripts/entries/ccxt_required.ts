@@ -1,9 +1,9 @@
 /** `sealstone/ccxt` for `require`. CCXT has a second build for CommonJS, whose error classes are not those of the first. */
 
 import { createRequire } from "node:module";
-import { exchangeClassOf } from "../../integrations/ccxt/exchange.ts";
-import { type Library, MISSING_LIBRARY } from "../../integrations/ccxt/library.ts";
-import { findPeer } from "../../node/command/peers.ts";
+import { findPeer } from "../../command/peers.ts";
+import { exchangeClassOf } from "../../exchange/integrations/ccxt/exchange.ts";
+import { type Library, MISSING_LIBRARY } from "../../exchange/integrations/ccxt/library.ts";
 
 export const sealstone = exchangeClassOf(requireLibrary());
 

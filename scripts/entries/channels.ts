@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/channels/commands/entry.ts";
+/** A released path. */ export * from "../../exchange/modules/channels/commands/entry.ts";

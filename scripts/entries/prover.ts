@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/validity/commands/entry.ts";
+/** A released path. */ export * from "../../exchange/modules/validity/commands/entry.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/statements/commands/entry.ts";
+/** A released path. */ export * from "../../exchange/modules/statements/commands/entry.ts";

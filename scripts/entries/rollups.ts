@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/rollups/commands/entry.ts";
+/** A released path. */ export * from "../../exchange/modules/rollups/commands/entry.ts";

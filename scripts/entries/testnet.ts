@@ -1,7 +1,7 @@
 /** `sealstone/testnet`: starts real validators on this machine from a program or a test, which can then break them, or runs a
  *  chaos scenario around its clients. */
 
-import { exemptLoopbackFromProxy } from "../../node/command/proxy.ts";
+import { exemptLoopbackFromProxy } from "../../command/proxy.ts";
 import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
 import type { ScenarioOptions, ScenarioRun } from "../chaos/scenario_options.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ import "../../examples/backstop.ts";
+/** A released path. */ import "../../exchange/examples/backstop.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ import "../../examples/market_maker.ts";
+/** A released path. */ import "../../exchange/examples/market_maker.ts";

@@ -1,1 +1,1 @@
-/** A released path. */ import "../../examples/rollup.ts";
+/** A released path. */ import "../../exchange/examples/rollup.ts";

@@ -1,6 +1,7 @@
 /** Which test files, pages and planted bugs a change can affect, by folder and by static imports. Pure. */
 
 import { basename, dirname } from "node:path";
+import { MODULE_FOLDERS } from "../../command/mirror.ts";
 import { modulesOfPage } from "../docs/maturity.ts";
 import { type Importers, withImporters } from "./importers.ts";
 
@@ -11,10 +12,10 @@ export type Ranking = (paths: readonly string[]) => number;
 const SECTION_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   ".": ["cli", "testnet"],
   docs: ["cli", "testnet"],
-  "docs/build": ["client", "integrations", "examples"],
+  "docs/build": ["client", "exchange/client", "exchange/integrations", "examples", "exchange/examples", "replicate"],
   "docs/chaos": ["chaos", "simulator", "testnet", "scripts/chaos"],
   "docs/operate": ["cli", "node", "p2p", "storage"],
-  "docs/venue": ["cli", "node/venue_file"],
+  "docs/venue": ["cli", "exchange/cli", "exchange/venue_file"],
 };
 
 /** The tests of these folders run chaos scenarios through the command, in a child process. */
@@ -23,6 +24,7 @@ const CHAOS_COMMAND_FOLDERS = ["scripts/chaos/", "testnet/scenarios/", "testnet/
 /** By the start of a changed path: the folders whose tests reach it without a static import, as a lazy import, a data file or a command. */
 const INDIRECT_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   "modules/": ["simulator/combined/", "released/"],
+  "exchange/modules/": ["simulator/combined/", "released/"],
   "chaos/scenario/": ["chaos/scenario/", ...CHAOS_COMMAND_FOLDERS],
   "chaos/faults/": CHAOS_COMMAND_FOLDERS,
   "chaos/checks/": ["chaos/verdict/", ...CHAOS_COMMAND_FOLDERS],
@@ -50,10 +52,10 @@ function keysOf(path: string): string[] {
   if (path.endsWith("/")) return [path];
   if (!path.endsWith(".md")) return [path, `${subjectOf(path)}/`];
   const modules = modulesOfPage(basename(path, ".md")).map((name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
-  return [path, ...modules.map((name) => `modules/${name}/`), `${dirname(path)}/*.md`];
+  return [path, ...modules.flatMap((name) => MODULE_FOLDERS.map((folder) => `${folder}/${name}/`)), `${dirname(path)}/*.md`];
 }
 
 /** The source folder that a path is about. Tests mirror the source tree, and a module is one folder. */
 function subjectOf(path: string): string {
-  return /^modules\/[^/]+(?=\/)/.exec(path)?.[0] ?? dirname(path.replace(/^test\//, ""));
+  return /^(exchange\/)?modules\/[^/]+(?=\/)/.exec(path)?.[0] ?? dirname(path.replace(/^(exchange\/)?test\//, "$1"));
 }

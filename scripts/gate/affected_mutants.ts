@@ -1,6 +1,6 @@
 /** The checks that run the planted bugs which a change can affect. Like the slices, they take those that name a test or a scenario. */
 
-import { OWN_RUNTIME, scriptArgs } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, scriptArgs } from "../../command/runtimes.ts";
 import { filesOf, type Mutant } from "../../simulator/mutants/mutant.ts";
 import type { Ranking } from "./affected.ts";
 import type { Check } from "./checks.ts";

@@ -7,8 +7,8 @@ import { resolve } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import root from "tap";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import { useHashPairs, useHashRoutines } from "../../crypto/hashes.ts";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { useByteRoutines } from "../../types/bytes.ts";
 import { BATCH_VARIABLE, BEGIN_MARK, END_MARK, LEAK_EXIT_CODE } from "./batch_output.ts";
 

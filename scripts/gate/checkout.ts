@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { usageFailure } from "../../node/command/failure.ts";
+import { usageFailure } from "../../command/failure.ts";
 
 /** CI knows nothing of its previous run. Changes count by recency, so a window that is too wide does no harm. */
 const RECENT_COMMITS = 50;

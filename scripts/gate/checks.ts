@@ -3,8 +3,8 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, sep } from "node:path";
-import { CACHE } from "../../node/command/paths.ts";
-import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../node/command/runtimes.ts";
+import { CACHE } from "../../command/paths.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../command/runtimes.ts";
 import { CANARY } from "../../simulator/mutants/canary.ts";
 import { hasIpv6Loopback, IPV6_VARIABLE } from "../../testnet/network/loopback.ts";
 import { hasBlocksToRun, manualPages, readPage } from "../docs/blocks.ts";
@@ -45,9 +45,9 @@ const COVERING_SEEDS = "1..3";
 const MUTANT_SLICES = 40;
 /** A change in one of these files or folders selects the checks that rotate as them. */
 const SUBJECTS = {
-  package: ["package.json", "cli/", "scripts/entries/", "scripts/package/"],
+  package: ["package.json", "cli/", "exchange/cli/", "scripts/entries/", "scripts/package/"],
   site: ["docs/.vitepress/", "scripts/docs/site/"],
-  clients: ["client/", "integrations/orders/", "scripts/clients/"],
+  clients: ["client/", "exchange/client/", "exchange/integrations/orders/", "exchange/scripts/clients/"],
   allModules: ["chaos/combined/", "simulator/combined/", "simulator/costs/"],
   speed: ["chaos/speed/", "consensus/", "engine/mempool/", "node/ingress/"],
   processes: ["p2p/", "testnet/scenarios/"],
@@ -211,19 +211,23 @@ function packageChecks(tool: MakeCheck): Check[] {
   ];
 }
 
+const WITH_TESTS_INSIDE = ["modules", "exchange"];
+
 /** Only sources are type-checked, not tests. */
 function sourceFolders(): string[] {
   const folders = readdirSync(PROJECT_ROOT).filter((name) => existsSync(join(PROJECT_ROOT, name, "README.md")));
-  const ofModules = readdirSync(join(PROJECT_ROOT, "modules"), { recursive: true, encoding: "utf8" })
-    .filter((path) => /\.tsx?$/.test(path) && !path.split(sep).includes("test"))
-    .map((path) => join("modules", path));
-  return [...folders.filter((name) => name !== "test" && name !== "modules"), ...ofModules];
+  const besideTests = WITH_TESTS_INSIDE.flatMap((folder) =>
+    readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: "utf8" })
+      .filter((path) => /\.tsx?$/.test(path) && !path.split(sep).includes("test"))
+      .map((path) => join(folder, path)),
+  );
+  return [...folders.filter((name) => name !== "test" && !WITH_TESTS_INSIDE.includes(name)), ...besideTests];
 }
 
-/** The folders with a TypeScript project of their own, unless the pure project has them. That of `modules/` has no files. */
+/** The folders with a TypeScript project of their own, unless the pure project has them. Those of `modules/` and `exchange/` have no files. */
 function nestedProjects(): string[] {
   const folders = readdirSync(PROJECT_ROOT, { withFileTypes: true }).filter(
-    (entry) => entry.isDirectory() && entry.name !== "node_modules" && entry.name !== "modules",
+    (entry) => entry.isDirectory() && entry.name !== "node_modules" && !WITH_TESTS_INSIDE.includes(entry.name),
   );
   const pure = pureFolders();
   return [...folders.map((entry) => entry.name), "client/dashboard"].filter(

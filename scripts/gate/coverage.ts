@@ -8,7 +8,10 @@ export type FileCoverage = Readonly<Record<(typeof MEASURES)[number], { readonly
 
 /** Tests mirror the source tree, and a module keeps its tests in its own folder. */
 export function testsOfFolder(folder: string, files: readonly string[]): string[] {
-  return files.filter((file) => file.startsWith(`test/${folder}/`) || (file.startsWith(`${folder}/`) && file.includes("/test/")));
+  return files.filter(
+    (file) =>
+      file.startsWith(`${folder}/`.replace(/^(exchange\/)?/, "$1test/")) || (file.startsWith(`${folder}/`) && file.includes("/test/")),
+  );
 }
 
 /** A row for the files that lie directly in each folder, and one for all. Shares are rounded down, so that 100 % means all. */

@@ -3,8 +3,8 @@
 
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 
 export type Gate = "quick" | "long";
 

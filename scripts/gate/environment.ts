@@ -6,9 +6,9 @@ import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import process from "node:process";
 import { KEPT_VARIABLE } from "../../chaos/kept/option.ts";
-import { CACHE } from "../../node/command/paths.ts";
-import { PEERS_VARIABLE } from "../../node/command/peers.ts";
-import { COMPILE_CACHE } from "../../node/command/runtimes.ts";
+import { CACHE } from "../../command/paths.ts";
+import { PEERS_VARIABLE } from "../../command/peers.ts";
+import { COMPILE_CACHE } from "../../command/runtimes.ts";
 
 export const GATE_ENVIRONMENT: Readonly<Record<string, string>> = {
   TAP_TIMEOUT: "420",

@@ -1,7 +1,7 @@
 /** The optional peers and programs that `.ci/run` installs, in this order. Most go under ~/.cache, where long tasks look for them
  *  (environment.ts). The commands are for bash. */
 
-import { PEERS } from "../../node/command/peers.ts";
+import { PEERS } from "../../command/peers.ts";
 import { assert } from "../../types/assert.ts";
 
 export interface Installer {

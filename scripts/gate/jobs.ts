@@ -1,6 +1,6 @@
 /** A task is a check, or a test file on a runtime. A job is what one process runs: one task, or a batch of files. */
 
-import type { Runtime, RuntimeName } from "../../node/command/runtimes.ts";
+import type { Runtime, RuntimeName } from "../../command/runtimes.ts";
 import type { Check } from "./checks.ts";
 import type { Durations } from "./durations.ts";
 import { ALONE, BATCH_STARTS, hasPrefix, isLongFile, LONG_BATCHES, WITH_PEERS } from "./split.ts";
@@ -34,7 +34,7 @@ const NEVER_ROTATED_SECONDS_MAX: Readonly<Record<string, number>> = {
   "test/released/": 20,
   "test/consensus/": Number.POSITIVE_INFINITY,
   "test/engine/": Number.POSITIVE_INFINITY,
-  "test/integrations/orders/amendments.": Number.POSITIVE_INFINITY,
+  "exchange/test/integrations/orders/amendments.": Number.POSITIVE_INFINITY,
 };
 
 export function jobOfCheck(check: Check, durations: Durations): Job {

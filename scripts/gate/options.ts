@@ -1,9 +1,9 @@
 /** The command line of the gate. */
 
 import { availableParallelism } from "node:os";
-import { usageFailure } from "../../node/command/failure.ts";
-import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../node/command/options.ts";
-import type { RuntimeName } from "../../node/command/runtimes.ts";
+import { usageFailure } from "../../command/failure.ts";
+import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../command/options.ts";
+import type { RuntimeName } from "../../command/runtimes.ts";
 import type { Gate } from "./durations.ts";
 import type { Shard } from "./shards.ts";
 

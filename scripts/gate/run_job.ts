@@ -1,7 +1,7 @@
 /** Runs a job, and reports one outcome for each of its tasks, whatever happens to the process. Nothing is tried twice. */
 
 import { join, relative } from "node:path";
-import { PROJECT_ROOT, type Runtime, type RuntimeName, scriptArgs } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT, type Runtime, type RuntimeName, scriptArgs } from "../../command/runtimes.ts";
 import { BATCH_VARIABLE, LEAK_EXIT_CODE, splitBatch } from "./batch_output.ts";
 import { type Check, LARGE_HEAP_FLAGS } from "./checks.ts";
 import { environmentOf } from "./environment.ts";

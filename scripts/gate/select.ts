@@ -1,6 +1,6 @@
 /** Chooses the jobs that a command line asks for. */
 
-import type { Runtime } from "../../node/command/runtimes.ts";
+import type { Runtime } from "../../command/runtimes.ts";
 import type { Mutant } from "../../simulator/mutants/mutant.ts";
 import type { Ranking } from "./affected.ts";
 import { affectedMutantChecks } from "./affected_mutants.ts";

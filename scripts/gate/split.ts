@@ -2,7 +2,7 @@
  *  most on the runtime; `npm run test:all` runs the others too. */
 
 import { dirname } from "node:path";
-import type { RuntimeName } from "../../node/command/runtimes.ts";
+import type { RuntimeName } from "../../command/runtimes.ts";
 import type { Durations, Gate } from "./durations.ts";
 
 /** `npm test` runs the short files of these folders on Node. The long gate runs those of all others, in every run. */
@@ -21,12 +21,12 @@ export const QUICK_FOLDERS: readonly string[] = [
 /** Prefixes of the files that the long gate runs on Deno: disk, sockets, processes, native addons, WebAssembly, and results that must be
  *  equal on both runtimes. */
 export const ON_DENO: readonly string[] = [
-  "modules/hidden/test/range_proof.test.ts",
-  "modules/hidden/test/statements.test.ts",
-  "modules/margin/test/history_thread.test.ts",
-  "modules/programs/test/hostile.test.ts",
-  "modules/programs/test/specification.test.ts",
-  "modules/programs/test/vm.test.ts",
+  "exchange/modules/hidden/test/range_proof.test.ts",
+  "exchange/modules/hidden/test/statements.test.ts",
+  "exchange/modules/margin/test/history_thread.test.ts",
+  "exchange/modules/programs/test/hostile.test.ts",
+  "exchange/modules/programs/test/specification.test.ts",
+  "exchange/modules/programs/test/vm.test.ts",
   "test/chaos/modules/command.test.ts",
   "test/chaos/modules/determinism.test.ts",
   "test/cli/install.test.ts",
@@ -35,7 +35,7 @@ export const ON_DENO: readonly string[] = [
   "test/crypto/",
   "test/ledger/state_root.test.ts",
   "test/node/builder/file_thread.test.ts",
-  "test/node/command/",
+  "test/command/",
   "test/node/embedded/",
   "test/node/history/thread.test.ts",
   "test/node/ingress/",
@@ -63,7 +63,7 @@ export const ON_DENO: readonly string[] = [
 
 /** Prefixes of the short run on Deno: the golden vectors, and a file each for native addons, WebAssembly, the disk and a socket. */
 export const QUICK_ON_DENO: readonly string[] = [
-  "modules/programs/test/vm.test.ts",
+  "exchange/modules/programs/test/vm.test.ts",
   "test/client/addresses.test.ts",
   "test/conformance/",
   "test/crypto/hashes.test.ts",
@@ -71,14 +71,16 @@ export const QUICK_ON_DENO: readonly string[] = [
 ];
 
 /** Short files with cases that need an optional peer, which other short files never see. */
-export const WITH_PEERS: readonly string[] = ["modules/blobs/test/coding.test.ts"];
+export const WITH_PEERS: readonly string[] = ["exchange/modules/blobs/test/coding.test.ts"];
 
 /** Short files share a process from one of these sorted prefixes to the next, for up to half a minute. Larger batches would leave a core idle at
  *  the end. The cuts do not follow the durations, because a recording must not change which files meet in a process. */
 export const BATCH_STARTS: readonly string[] = [
+  "exchange/",
+  "exchange/modules/m",
+  "exchange/modules/r",
+  "exchange/test/",
   "modules/",
-  "modules/m",
-  "modules/r",
   "test/",
   "test/chaos/",
   "test/cli/",

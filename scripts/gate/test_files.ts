@@ -2,10 +2,10 @@
 
 import { readdirSync } from "node:fs";
 import { join, sep } from "node:path";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 
 /** A module keeps its tests in its own folder. */
-const TEST_FOLDERS = ["test", "modules"];
+const TEST_FOLDERS = ["test", "modules", "exchange"];
 
 /** Paths of all test files relative to the project, sorted. */
 export function findTestFiles(): string[] {

@@ -3,7 +3,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import process from "node:process";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import { buildPage, buildSite } from "../../node/dashboard/files.ts";
 import { assert } from "../../types/assert.ts";
 import { adapted, missingImportsOf, scriptsIn } from "./adapt.ts";
@@ -27,9 +27,9 @@ export async function buildPackage(): Promise<void> {
   // It imports development packages, which a checkout may lack when it is installed.
   (await import("./compile.ts")).compile(join(PROJECT_ROOT, "tsconfig.package.json"));
   for (const folder of readdirSync(TARGET)) copyAssets(folder);
-  // `sealstone init` copies the sources of the examples. The second folder is a released path.
-  for (const folder of ["examples", join("scripts", "examples")])
-    cpSync(join(PROJECT_ROOT, "examples"), join(TARGET, folder), { recursive: true, filter: (path) => !path.endsWith(".md") });
+  // `sealstone init` copies the sources of the examples.
+  for (const folder of ["examples", join("exchange", "examples")])
+    cpSync(join(PROJECT_ROOT, folder), join(TARGET, folder), { recursive: true, filter: (path) => !path.endsWith(".md") });
   const scripts = scriptsIn(TARGET);
   for (const file of scripts) {
     const compiled = readFileSync(file, "utf8");

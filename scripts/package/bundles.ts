@@ -5,7 +5,7 @@ import { globSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Metafile, Plugin } from "esbuild";
-import { entryNameOf, type PrebuiltProgram } from "../../node/command/prebuild.ts";
+import { entryNameOf, type PrebuiltProgram } from "../../command/prebuild.ts";
 
 export interface BundleTarget {
   /** A checkout, or the compiled package. */
@@ -33,7 +33,7 @@ export const NODE_BUNDLE: BundleKind = {
 export const THREAD_BUNDLE: BundleKind = { isOfNode: true };
 /** What writes the network's files is left out, since it loads while the validators do. */
 export const TESTNET_BUNDLE: BundleKind = {
-  base: ["modules/index.ts", "modules/*/sim/testnet/index.ts", "testnet/options/options.ts", "testnet/run.ts"],
+  base: ["modules/index.ts", "{,exchange/}modules/*/sim/testnet/index.ts", "testnet/options/options.ts", "testnet/run.ts"],
 };
 
 /** The namespace of the modules that stand in for lazy imports. It is a prefix of their names among a bundle's inputs. */

@@ -1,4 +1,4 @@
-/** Makes the prebuild that node/command/prebuild.ts finds. Several processes may do so at once: each builds in a sibling directory and
+/** Makes the prebuild that command/prebuild.ts finds. Several processes may do so at once: each builds in a sibling directory and
  *  renames it into place. */
 
 import {
@@ -16,8 +16,8 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Metafile } from "esbuild";
-import { IS_PACKAGE } from "../../node/command/module_file.ts";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { IS_PACKAGE } from "../../command/module_file.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import {
   isNodeSource,
   isPrebuildSource,
@@ -29,7 +29,7 @@ import {
   type PrebuiltProgram,
   prebuildDirectory,
   THREAD_PROGRAM,
-} from "../../node/command/prebuild.ts";
+} from "../../command/prebuild.ts";
 import { assert } from "../../types/assert.ts";
 import { type BundleKind, bundlePrograms, LAZY, NODE_BUNDLE, TESTNET_BUNDLE, THREAD_BUNDLE } from "./bundles.ts";
 

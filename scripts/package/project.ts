@@ -5,8 +5,8 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
-import { PEERS_VARIABLE } from "../../node/command/peers.ts";
-import { findRuntime } from "../../node/command/runtimes.ts";
+import { PEERS_VARIABLE } from "../../command/peers.ts";
+import { findRuntime } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { findNpm } from "../gate/npm.ts";
 

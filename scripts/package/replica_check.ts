@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { findRuntime } from "../../node/command/runtimes.ts";
+import { findRuntime } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { choosePortRange } from "../docs/sandbox.ts";
 import { DEADLINE_MS, type Project } from "./project.ts";

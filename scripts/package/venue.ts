@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import { CORES_VARIABLE, THREAD_NAMES } from "../../node/threads/count.ts";
 import { assert } from "../../types/assert.ts";
 import { DEADLINE_MS, type Project } from "./project.ts";

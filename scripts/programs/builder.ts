@@ -1,10 +1,10 @@
 /** The builder as a command: it runs, makes its key, or registers. */
 
+import { asksForHelp } from "../../command/options.ts";
+import { runCommand } from "../../command/run.ts";
+import { findSubcommand } from "../../command/sdk/commands.ts";
 import { MODULES } from "../../modules/index.ts";
 import { runBuilderCommandLine } from "../../node/builder/command_line.ts";
-import { findSubcommand } from "../../node/cli/commands.ts";
-import { asksForHelp } from "../../node/command/options.ts";
-import { runCommand } from "../../node/command/run.ts";
 
 await runCommand({
   name: "builder",

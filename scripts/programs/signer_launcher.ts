@@ -1,6 +1,6 @@
 /** The process of one signer in a testnet. */
 
-import { blobSigningBytes, decodeAnnouncement } from "../../modules/blobs/wire/announcement.ts";
+import { blobSigningBytes, decodeAnnouncement } from "../../exchange/modules/blobs/wire/announcement.ts";
 import { launchSigner } from "../../testnet/signers/launcher.ts";
 
 launchSigner((chainId, bytes) => {

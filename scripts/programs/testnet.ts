@@ -3,12 +3,12 @@
 
 import process from "node:process";
 import { quoted } from "../../chaos/modules/choice_options.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
+import { pinOwnPrebuild } from "../../command/prebuild.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../command/run.ts";
+import { runnable } from "../../command/runnable.ts";
+import { OWN_RUNTIME } from "../../command/runtimes.ts";
 import { MODULES } from "../../modules/index.ts";
-import { EXIT_CODES } from "../../node/command/failure.ts";
-import { pinOwnPrebuild } from "../../node/command/prebuild.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
-import { runnable } from "../../node/command/runnable.ts";
-import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import { requirePlanted } from "../../simulator/mutant_variable.ts";
 import { EXPORT, isLiveCommand, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
 import { loadTestnetModules, type TestnetModule } from "../../testnet/modules/module_testnet.ts";
@@ -40,7 +40,7 @@ async function run(options: TestnetOptions, modules: readonly TestnetModule[], a
   const ending = new AbortController();
   endOnSignals(ending);
   pinOwnPrebuild();
-  const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../node/command/output.ts")]);
+  const [{ startRun }, { createOutput }] = await Promise.all([import("../../testnet/run.ts"), import("../../command/output.ts")]);
   const nowMs = runningMs;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs });
   const start = options.clusters === undefined ? startRun : (await import("../../testnet/clusters/run.ts")).startClustersRun;

@@ -2,8 +2,8 @@
  *  code and the SDK, which the node would keep in memory. */
 
 import { isMainThread } from "node:worker_threads";
+import { runCommand } from "../../command/run.ts";
 import { MODULES } from "../../modules/index.ts";
-import { runCommand } from "../../node/command/run.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 
 if (isMainThread) await runCommand({ name: "validator", run: (args) => runCommandLine(args, { modules: MODULES }) });

@@ -1,8 +1,8 @@
 /** `npm run prove`: gives each obligation of consensus/proof to Z3, and fails on any other response than the expected one. */
 
 import { parseArgs } from "node:util";
+import { CommandFailure, EXIT_CODES, messageOf } from "../../command/failure.ts";
 import type { Obligation } from "../../consensus/proof/obligations.ts";
-import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
 import { loadSolver, STEPS_MAX } from "./solver.ts";
 
 const USAGE = `Usage: npm run prove -- [--print NAME]

@@ -1,8 +1,8 @@
 /** Z3, from the optional package z3-solver. Its limit counts steps and not seconds, so a script has the same result on every machine. */
 
 import { createRequire } from "node:module";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { findPeer, installHintOf } from "../../node/command/peers.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { findPeer, installHintOf } from "../../command/peers.ts";
 
 /** Runs an SMT-LIB script in a new context. `response` is all that it prints, including errors. */
 export type Solve = (script: string, stepsMax: number) => { readonly response: string; readonly steps: number };

@@ -1,8 +1,8 @@
 /** The progress of many runs: a bar on a terminal, and an occasional line anywhere else. */
 
 import { counted } from "../../chaos/report/words.ts";
-import { formatDuration } from "../../node/command/duration.ts";
-import type { Output, TextStream } from "../../node/command/output.ts";
+import { formatDuration } from "../../command/duration.ts";
+import type { Output, TextStream } from "../../command/output.ts";
 import type { Sweep } from "../../simulator/sweep.ts";
 
 export interface ProgressPlan {

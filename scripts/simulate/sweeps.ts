@@ -3,9 +3,9 @@
 import process from "node:process";
 import { operationNamesOf } from "../../chaos/combined/operations.ts";
 import type { LoadedChoice } from "../../chaos/modules/choice.ts";
-import { EXIT_CODES } from "../../node/command/failure.ts";
-import type { Output } from "../../node/command/output.ts";
-import { OWN_RUNTIME } from "../../node/command/paths.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
+import type { Output } from "../../command/output.ts";
+import { OWN_RUNTIME } from "../../command/paths.ts";
 import { combinedModulesOf } from "../../simulator/combined/seeds.ts";
 import { JobThreads } from "../../simulator/job_threads.ts";
 import { MUTANT_VARIABLE } from "../../simulator/mutant_variable.ts";

@@ -4,7 +4,7 @@ import ts from "typescript";
 import { type Finding, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
 
 /** The code that asks nodes for a user. */
-const ASKING = /^(client|integrations|cli|node\/cli|modules\/\w+\/(client|commands))\//;
+const ASKING = /^(exchange\/)?(client|replicate|integrations|cli|command\/sdk|modules\/\w+\/(client|commands))\//;
 const EXEMPT = /^client\/http\.ts$/;
 
 const BARE_NOT_FOUND = /(^|\.)(code [!=]== "notFound"|httpStatus [!=]== 404)$/;

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import ts from "typescript";
 import { isShipped } from "../package/links.ts";
-import { type Finding, folderOf, type MarkdownFile, type Project, type SourceFile, walk } from "./project.ts";
+import { type Finding, folderOf, type MarkdownFile, type Project, rulePathOf, type SourceFile, walk } from "./project.ts";
 
 const SPECIFICATION = "SPEC.md";
 /** It may only say how today's rules differed, and then defines none. */
@@ -25,7 +25,7 @@ export function checkDocuments(project: Project): Finding[] {
 
 function checkReadmes(project: Project): Finding[] {
   const folders = new Set(project.sources.map((file) => file.folder).filter((folder) => folder !== ""));
-  const missing = [...folders].filter((folder) => !project.documents.some(({ path }) => path === `${folder}/README.md`));
+  const missing = [...folders].filter((folder) => !project.documents.some(({ path }) => rulePathOf(path) === `${folder}/README.md`));
   return missing.map((folder) => ({ path: `${folder}/README.md`, line: 1, rule: "readme", message: `folder ${folder} has no README.md` }));
 }
 

@@ -3,6 +3,7 @@
 
 import { posix } from "node:path";
 import ts from "typescript";
+import { isOfExchange } from "../../command/mirror.ts";
 import { findNeedsError, type Needs, readNeeds } from "./module_needs.ts";
 import { findPartError, partOf, ROWS_OF_PARTS } from "./module_parts.ts";
 import { type Finding, folderOf, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
@@ -22,8 +23,8 @@ const PURE_FOLDERS = [
 
 const DOMAINS = ["consensus", "engine/mempool", "engine/sealing", "engine/builder", "ledger"];
 const ADAPTERS = ["storage", "p2p"];
-const UP_TO_NODE = [...PURE_FOLDERS, ...ADAPTERS, "node/command", "node"];
-const UP_TO_TESTNET = [...UP_TO_NODE, "client", "node/cli", "chaos", "simulator", "testnet"];
+const UP_TO_NODE = [...PURE_FOLDERS, ...ADAPTERS, "command", "node"];
+const UP_TO_TESTNET = [...UP_TO_NODE, "client", "replicate", "command/sdk", "chaos", "simulator", "testnet"];
 
 /** What each folder may import; `typesOnly` through `import type` alone. Folders that are not named here have no place in the map. */
 const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; readonly typesOnly: readonly string[] }>> = {
@@ -33,19 +34,20 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   "engine/replica": { values: ["types", "crypto", ...DOMAINS.filter((domain) => domain !== "ledger")], typesOnly: [] },
   "engine/signer": { values: ["types", "crypto", "consensus"], typesOnly: [] },
   ...Object.fromEntries(ADAPTERS.map((adapter) => [adapter, { values: ["types", "crypto"], typesOnly: ["engine/replica"] }])),
-  "node/command": { values: ["types"], typesOnly: [] },
+  command: { values: ["types"], typesOnly: [] },
   node: { values: UP_TO_NODE, typesOnly: [] },
   client: { values: ["types", "crypto"], typesOnly: [] },
-  "node/cli": { values: [...UP_TO_NODE, "client"], typesOnly: [] },
+  replicate: { values: ["types", "crypto", "client"], typesOnly: [] },
+  "command/sdk": { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   chaos: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   // The two drivers of chaos/ never import each other.
   simulator: { values: [...UP_TO_NODE, "client", "chaos"], typesOnly: [] },
   testnet: { values: [...UP_TO_NODE, "client", "chaos"], typesOnly: [] },
   "client/dashboard": { values: ["types", "crypto", "client"], typesOnly: [] },
-  modules: { values: [...UP_TO_NODE, "node/cli", "chaos", "simulator", "testnet"], typesOnly: [] },
-  integrations: { values: ["types", "crypto", "client", "node/command", "node", "node/cli", "testnet"], typesOnly: [] },
+  modules: { values: [...UP_TO_NODE, "command/sdk", "chaos", "simulator", "testnet"], typesOnly: [] },
+  integrations: { values: ["types", "crypto", "client", "command", "node", "command/sdk", "testnet"], typesOnly: [] },
   // It executes blocks, as a node does.
-  "integrations/indexer": { values: [...UP_TO_NODE, "client", "node/cli"], typesOnly: [] },
+  "integrations/indexer": { values: [...UP_TO_NODE, "client", "command/sdk"], typesOnly: [] },
   // The large commands are scripts, which the command line lists. The examples use the package's entries.
   cli: { values: [...UP_TO_TESTNET, "integrations", "integrations/indexer", "scripts"], typesOnly: [] },
   examples: { values: ["client", "scripts"], typesOnly: [] },
@@ -62,13 +64,13 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^ws$/, folders: ["p2p", "node", "integrations"] },
   { pattern: /^(hono|@hono\/.+|pino|prom-client)$/, folders: ["node"] },
   { pattern: /^libsodium-wrappers-sumo$/, folders: ["node"] },
-  { pattern: /^commander$/, folders: ["node/command", "node/cli", "cli"] },
+  { pattern: /^commander$/, folders: ["command", "command/sdk", "cli"] },
   { pattern: /^@bomb\.sh\/tab$/, folders: ["cli"] },
   { pattern: /^bls-eth-wasm$/, folders: ["client"] },
   { pattern: /^(preact|uplot|lightweight-charts)$/, folders: ["client/dashboard"] },
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
-  { pattern: /^zod$/, folders: ["node/command", "node", "node/cli", "chaos", "simulator", "testnet", "integrations", "cli"] },
+  { pattern: /^zod$/, folders: ["command", "node", "command/sdk", "chaos", "simulator", "testnet", "integrations", "cli"] },
   { pattern: /^yaml$/, folders: ["node", "chaos", "simulator", "testnet"] },
   { pattern: /^(sodium-native|@chainsafe\/blst|@noble\/.+)$/, folders: ["crypto"] },
   { pattern: /^@chainsafe\/ssz$/, folders: ["types", "chaos", "simulator", "testnet"] },
@@ -76,12 +78,15 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
 ];
 
 /** Outside `modules/`, only these import a module. */
-const MODULE_IMPORTERS = ["integrations", "integrations/indexer", "cli", "scripts", "test"];
+const MODULE_IMPORTERS = ["replicate", "integrations", "integrations/indexer", "cli", "scripts", "test"];
 /** The SDK's index exports the modules' clients. The markets' client names expired series from the events of options. A change of keys
  *  looks into the modules that use an account's key, on whichever of them a chain has. */
-const SDK_IMPORTERS = ["client/index.ts", "client/markets/expired_series.ts", "client/rekey/holdings.ts"];
+const SDK_IMPORTERS = ["client/index.ts", "exchange/client/markets/expired_series.ts", "client/rekey/holdings.ts"];
 /** All that a file contains which only keeps a released path working. */
 const RELEASED_PATH = /^\/\*\* A released path\. \*\/\s(export \* from|import) "[^"]+";\n$/;
+/** Outside `exchange/`, only these import it: the package's entries, the programs, the lists of modules, commands and benchmarks, and tests. */
+const ENTRY_POINTS =
+  /^(client\/index|modules\/index|cli\/program|scripts\/((entries|programs)\/)?\w+|scripts\/(bench\/(main|components|against)|docs\/reference\/index|vectors\/sources))\.ts$|(^|\/)test\//;
 const FOLDERS_WITHOUT_OWNERSHIP = ["scripts", "test"];
 
 interface Import {
@@ -122,6 +127,8 @@ function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import, nee
   const target = posix.join(posix.dirname(file.path), specifier);
   const folder = folderOf(target);
   if (folder === "..") return refuse("import-direction", `${specifier} is outside of the project`);
+  if (isOfExchange(target) && !isOfExchange(file.path) && !ENTRY_POINTS.test(file.path))
+    return refuse("exchange-import", `only entry points import the exchange: take what is needed as an argument (${specifier})`);
   if (partOf(target) !== undefined) {
     const isForSdk = SDK_IMPORTERS.includes(file.path) && ["api", "client"].includes(partOf(target) ?? "");
     const isAllowed = partOf(file.path) !== undefined || MODULE_IMPORTERS.includes(row) || isForSdk;
@@ -130,6 +137,7 @@ function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import, nee
       : `${row} may not import a module: take the list as an argument`;
     return error === undefined ? [] : refuse("import-direction", `${error} (${specifier})`);
   }
+  if (folder === "replicate" && (file.path === "client/index.ts" || partOf(file.path) === "sim")) return [];
   // A module's simulation has hooks for both drivers.
   if (folder === row || (folder === "simulator" && partOf(file.path) === "sim")) return [];
   const allowed = MAY_IMPORT[row];

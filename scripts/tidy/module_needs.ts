@@ -1,7 +1,7 @@
 /** A module imports another only along the `needs` of its declaration, directly or not. Tests and benchmarks may import any. */
 
 import { partOf } from "./module_parts.ts";
-import type { Project } from "./project.ts";
+import { type Project, rulePathOf } from "./project.ts";
 
 /** By the name of a module's folder: what its declarations name in `needs`. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
@@ -64,8 +64,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
 export function readNeeds({ sources }: Project): Needs {
   const needs = new Map<string, readonly string[]>();
   for (const { path, text } of sources) {
-    if (partOf(path) !== "api" && !path.startsWith("types/")) continue;
-    const [, name = ""] = path.split("/");
+    if (partOf(path) !== "api" && !rulePathOf(path).startsWith("types/")) continue;
+    const [, name = ""] = rulePathOf(path).split("/");
     const named = [...text.matchAll(/^ {2}needs: \[(.*)\],$/gm)].flatMap(([, list = ""]) => list.split(", "));
     needs.set(name, [...(needs.get(name) ?? []), ...named]);
   }
@@ -76,10 +76,12 @@ export function readNeeds({ sources }: Project): Needs {
 export function findNeedsError({ from, to }: { readonly from: string; readonly to: string }, needs: Needs): string | undefined {
   const part = partOf(from);
   if (part === undefined || ["list", "test", "bench"].includes(part)) return undefined;
-  const [own = "", other = ""] = [from, to].map((path) => path.split("/")[1]);
+  const [own = "", other = ""] = [from, to].map((path) => rulePathOf(path).split("/")[1]);
   const allowed = new Set([own]);
   // The loop also visits what it adds.
   for (const each of allowed) for (const needed of needs.get(each) ?? []) allowed.add(needed);
-  const isExcepted = Object.entries(EXCEPTIONS).some(([start, names]) => from.startsWith(`modules/${start}`) && names.includes(other));
+  const isExcepted = Object.entries(EXCEPTIONS).some(
+    ([start, names]) => rulePathOf(from).startsWith(`modules/${start}`) && names.includes(other),
+  );
   return allowed.has(other) || isExcepted ? undefined : `${own} does not need ${other}: move what they share to the kernel's side`;
 }

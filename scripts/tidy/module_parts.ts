@@ -1,5 +1,7 @@
 /** Import rules inside `modules/`. A module's folder has parts that run in different places, and each part may import only what is there too. */
 
+import { rulePathOf } from "./project.ts";
+
 export type ModulePart = "list" | "api" | "state" | "client" | "browser" | "node" | "commands" | "sim" | "bench" | "test";
 
 const PARTS_BY_NAME: Readonly<Record<string, ModulePart>> = {
@@ -18,7 +20,7 @@ const PARTS_BY_NAME: Readonly<Record<string, ModulePart>> = {
 /** The part that a file belongs to, by the file or folder name below its module. Any other name, such as `wire/` or `crypto/`, is
  *  pure like `api.ts`. Undefined outside `modules/`. */
 export function partOf(path: string): ModulePart | undefined {
-  const [top, , name, below] = path.split("/");
+  const [top, , name, below] = rulePathOf(path).split("/");
   if (top !== "modules") return undefined;
   if (name === undefined) return "list";
   // Clients send the encodings of earlier versions to the chains that run those.
@@ -35,7 +37,7 @@ export const ROWS_OF_PARTS: Readonly<Record<ModulePart, string>> = {
   client: "client",
   browser: "client/dashboard",
   node: "node",
-  commands: "node/cli",
+  commands: "command/sdk",
   sim: "testnet",
   bench: "scripts",
   test: "test",
@@ -59,7 +61,7 @@ export function findPartError({ from, to }: { readonly from: string; readonly to
   const [own, other] = [partOf(from), partOf(to)];
   if (own === undefined || other === undefined) return undefined;
   if (!PARTS_ALLOWED[own].includes(other)) return `a module's ${own} part may not import a ${other} part`;
-  const isOtherModule = from.split("/")[1] !== to.split("/")[1];
+  const isOtherModule = rulePathOf(from).split("/")[1] !== rulePathOf(to).split("/")[1];
   const isService = isOtherModule && to.endsWith("/state/service.ts");
   if (own === "sim" && other === "state" && /\/sim\/.*model/.test(from) && !isService)
     return "a model is independent: it may not import state/";

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import ts from "typescript";
+import { mirroredPath } from "../../command/mirror.ts";
 
 /** One broken rule. `line` counts from 1. */
 export interface Finding {
@@ -50,12 +51,18 @@ const NESTED_FOLDERS = [
   "engine/builder",
   "engine/replica",
   "engine/signer",
-  "node/command",
-  "node/cli",
+  "command/sdk",
   "client/dashboard",
 ];
 
-export function folderOf(path: string): string {
+/** The path by which the rules know a file. The exchange's folders follow the rules of those that they mirror. */
+export const rulePathOf = (path: string): string =>
+  mirroredPath(path)
+    .replace(/^venue_file\/modules\/(\w+)_(section|changes)\.ts$/, "modules/$1/commands/venue_$2.ts")
+    .replace(/^venue_file\//, "node/venue_file/");
+
+export function folderOf(ownPath: string): string {
+  const path = rulePathOf(ownPath);
   const nested = /^modules\/[^/]+(?=\/)/.exec(path)?.[0] ?? NESTED_FOLDERS.find((folder) => path.startsWith(`${folder}/`));
   return nested ?? (path.includes("/") ? (path.split("/")[0] ?? "") : "");
 }

@@ -1,7 +1,7 @@
 /** A whole file is read through `storage/files/read_within.ts`, which has a limit of size, unless the project itself wrote the file. */
 
 import ts from "typescript";
-import { type Finding, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
+import { type Finding, lineOfNode, type Project, rulePathOf, type SourceFile, walk } from "./project.ts";
 
 const UNBOUNDED = /(^|\.)readFile(Sync)?$|^Deno\.readTextFile(Sync)?$/;
 /** Paths inside the package, and those of the kernel. */
@@ -14,13 +14,13 @@ const EXEMPT: readonly RegExp[] = [
   // These read what the same run wrote.
   /^chaos\/replay\/fresh_process\.ts$|^testnet\/(builders|disk|faults|kernel|trace)\/|^testnet\/scenarios\/injector\.ts$/,
   // These read installed packages and the built pages.
-  /^(cli\/site\/serve|modules\/custody\/commands\/evm\/compile|node\/command\/peers|node\/dashboard\/files)\.ts$/,
+  /^(cli\/site\/serve|modules\/custody\/commands\/evm\/compile|command\/peers|node\/dashboard\/files)\.ts$/,
   // A running testnet writes its address into a folder of its own.
-  /^node\/command\/testnet_registry\.ts$/,
+  /^command\/testnet_registry\.ts$/,
 ];
 
 export function checkReads({ sources }: Pick<Project, "sources">): Finding[] {
-  return sources.filter(({ path }) => !EXEMPT.some((pattern) => pattern.test(path))).flatMap(unboundedReadsOf);
+  return sources.filter(({ path }) => !EXEMPT.some((pattern) => pattern.test(rulePathOf(path)))).flatMap(unboundedReadsOf);
 }
 
 function unboundedReadsOf(file: SourceFile): Finding[] {

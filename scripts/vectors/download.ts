@@ -1,6 +1,6 @@
 /** Downloads a file of a GitHub repository at a fixed commit, within a limit of time and size. */
 
-import { messageOf, usageFailure } from "../../node/command/failure.ts";
+import { messageOf, usageFailure } from "../../command/failure.ts";
 
 /** `repository` is OWNER/NAME/COMMIT. */
 export type Download = (repository: string, path: string) => Promise<Buffer>;

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { escapeControls, messageOf } from "../../node/command/failure.ts";
+import { escapeControls, messageOf } from "../../command/failure.ts";
 import type { Download } from "./download.ts";
 
 /** Makes the bytes of a file from its sources. */

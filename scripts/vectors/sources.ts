@@ -2,10 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { MARKET_RECIPES } from "../../exchange/scripts/vectors/markets.ts";
 import { assert } from "../../types/assert.ts";
 import { BLS_RECIPES } from "./bls.ts";
 import { CRYPTOGRAPHY_RECIPES } from "./cryptography.ts";
-import { MARKET_RECIPES } from "./markets.ts";
 import type { Recipe, Vector } from "./provide.ts";
 
 const HASH_TO_CURVE = "cfrg/draft-irtf-cfrg-hash-to-curve/664b13592116cecc9e52fb192dcde0ade36f904e";

@@ -1,8 +1,8 @@
 /** A simulated disk under the shipped file store: its logs, journal and pruning run on in-memory files that lose and tear unsynced data.
  *  That store is asynchronous, so the caller of the scheduler awaits `settle` whenever `isBusy`, while simulated time stands still. */
 
+import { messageOf } from "../../command/failure.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
-import { messageOf } from "../../node/command/failure.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
 import type { StoreLimits } from "../../storage/limits.ts";

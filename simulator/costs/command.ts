@@ -4,7 +4,7 @@ import process from "node:process";
 import type { LoadedChoice } from "../../chaos/modules/choice.ts";
 import type { ModuleOptions } from "../../chaos/modules/choice_options.ts";
 import { declaredOf } from "../../chaos/modules/declared.ts";
-import { EXIT_CODES } from "../../node/command/failure.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { COVERING_SEEDS } from "../combined/observe.ts";
 import { combinedModulesOf } from "../combined/seeds.ts";

@@ -3,8 +3,8 @@
  *  tears sectors. Each must restart with an intact history and catch up. The validator set changes before and after. */
 
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
+import { messageOf } from "../../command/failure.ts";
 import { SCHEDULE_WINDOW_BLOCKS } from "../../consensus/leader_schedule.ts";
-import { messageOf } from "../../node/command/failure.ts";
 import type { StoreLimits } from "../../storage/limits.ts";
 import { Height } from "../../types/ids.ts";
 import type { CrashMode } from "../cluster/faulty_files.ts";

@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import { registerHooks, stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { filesOf, type Mutant, mutate } from "./mutant.ts";
 
 export { MUTANT_VARIABLE } from "../mutant_variable.ts";

@@ -12,7 +12,7 @@ import { expandSeed } from "../../chaos/scenario/expand.ts";
 import { seedWithLedgerDelay } from "../../chaos/scenario/ledger_delay.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import { seedWithRevision } from "../../chaos/scenario/revision.ts";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { runScenario } from "../run.ts";
 import { NAMED_CASES } from "./named_cases.ts";

@@ -5,7 +5,7 @@ import process from "node:process";
 import { setImmediate } from "node:timers/promises";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import type { Finding } from "../../chaos/modules/mutation_hooks.ts";
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { applyMutant } from "./apply.ts";
 import { MutantDoesNotFit } from "./mutant.ts";
 import type { MutationEvent, MutationOrder } from "./protocol.ts";

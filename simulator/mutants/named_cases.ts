@@ -6,7 +6,7 @@ import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import type { CaseName, Finding } from "../../chaos/modules/mutation_hooks.ts";
 import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
 import { gapsOf } from "../../chaos/verdict/verdict.ts";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { EPOCH_CATALOG, type PlayableScenario } from "../epochs/catalog.ts";
 import { FAST_CATALOG } from "../fast_finality/catalog.ts";

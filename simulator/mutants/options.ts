@@ -1,7 +1,7 @@
 /** The command line of the mutation run. Every usage error says what is allowed. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
-import { helpOf, integerOf, readOptions } from "../../node/command/options.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { helpOf, integerOf, readOptions } from "../../command/options.ts";
 import type { Mutant } from "./mutant.ts";
 
 export interface MutantOptions {

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { isMainThread } from "node:worker_threads";
-import { OWN_RUNTIME, preloadInScripts } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, preloadInScripts } from "../../command/runtimes.ts";
 import { LOADED_VARIABLE, MUTANT_VARIABLE } from "../mutant_variable.ts";
 import { applyMutant } from "./apply.ts";
 import { filesOf, type Mutant } from "./mutant.ts";

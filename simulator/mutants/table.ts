@@ -2,14 +2,17 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { MODULE_FOLDERS } from "../../command/mirror.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import type { Mutant } from "./mutant.ts";
 import { parsePatch } from "./patch.ts";
 
 /** The planted bugs of engine, ledger and client, followed by those of the modules. */
 export function readMutants(): readonly Mutant[] {
-  const modules = namesIn("modules").filter((name) => !name.includes("."));
-  const folders = ["simulator/mutants/patches", ...modules.map((name) => `modules/${name}/sim`)];
+  const modules = MODULE_FOLDERS.flatMap((folder) =>
+    namesIn(folder).flatMap((name) => (name.includes(".") ? [] : [`${folder}/${name}/sim`])),
+  );
+  const folders = ["simulator/mutants/patches", ...modules];
   return folders
     .flatMap((folder) => namesIn(folder).map((name) => `${folder}/${name}`))
     .filter((path) => path.endsWith(".patch"))

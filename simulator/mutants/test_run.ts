@@ -6,7 +6,7 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { MUTANT_VARIABLE } from "./apply.ts";
 import type { Mutant } from "./mutant.ts";
 

@@ -4,9 +4,9 @@
 import { z } from "zod";
 import { createValueSampler } from "../../chaos/modules/random_values.ts";
 import type { Stream } from "../../chaos/trace/streams.ts";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { accountAt, openApplicationChain, type TestChain } from "../../ledger/modules/test_chain.ts";
-import { CommandFailure, messageOf } from "../../node/command/failure.ts";
 import { loadApplication } from "../../node/modules/application_file.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { Evaluation, Moves, SearchTarget, StepResult } from "./target.ts";

@@ -1,7 +1,7 @@
 /** The options of `simulate --profit`. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
-import { integerOf } from "../../node/command/options.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { integerOf } from "../../command/options.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 
 export interface ProfitOptions {

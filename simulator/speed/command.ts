@@ -8,7 +8,7 @@ import { withFastFinality } from "../../chaos/scenario/finality.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import { writeScenario } from "../../chaos/scenario/write.ts";
 import { describeSpeed } from "../../chaos/speed/comparison.ts";
-import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
 import type { SimulateOptions } from "../options.ts";
 import type { RunResult } from "../run.ts";
 import { exitCodeOf, runOrCrash } from "../sweep.ts";

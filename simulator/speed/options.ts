@@ -1,7 +1,7 @@
 /** The options of `simulate --search` and `simulate --strategies`. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
-import { integerOf } from "../../node/command/options.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { integerOf } from "../../command/options.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { PROFIT_RUNS_DEFAULT } from "../profit/options.ts";
 import type { Setup } from "./setup.ts";

@@ -1,7 +1,7 @@
 /** The command line of Twins. Every usage error says what is allowed; nothing is guessed. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
-import { helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { helpOf, integerOf, type OptionValues, readOptions } from "../../command/options.ts";
 import type { TwinsMode } from "./scenario.ts";
 import { INSTANCES_MAX, type SpaceShape } from "./space.ts";
 

@@ -1,6 +1,6 @@
 /** The output of a Twins run: the verdict with the scenario's file and replay command, a JSON summary for scripts, and the exit code. */
 
-import { EXIT_CODES } from "../../node/command/failure.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
 import { FAST_EVENTS, type FastEvent } from "./fast_checker.ts";
 import { formatScenario } from "./scenario.ts";
 import type { SpaceShape } from "./space.ts";

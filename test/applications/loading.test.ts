@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import t from "tap";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import { application as names } from "../../examples/names.ts";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { genesisPlanOf, loadApplication, withApplication } from "../../node/modules/application_file.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";

@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import t from "tap";
 import { initProject } from "../../cli/init.ts";
 import { REPLICA } from "../../cli/init_projects.ts";
-import { findRuntime } from "../../node/command/runtimes.ts";
+import { findRuntime } from "../../command/runtimes.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { linkPackage } from "../../scripts/docs/project.ts";
 import { createFolder } from "./folder.ts";

@@ -10,8 +10,8 @@ import { createInterface } from "node:readline";
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { createClient, testnetAccount } from "../../client/index.ts";
+import { findRuntime } from "../../command/runtimes.ts";
 import { openMachine, serve } from "../../examples/kv_store.ts";
-import { findRuntime } from "../../node/command/runtimes.ts";
 import { createReplicaNetwork } from "../../scripts/entries/node.ts";
 import { createFolder } from "./folder.ts";
 

@@ -2,9 +2,9 @@
 
 import { Command } from "commander";
 import t from "tap";
-import { integer, oneOf, required } from "../../node/cli/command_input.ts";
-import { command } from "../../node/cli/command_table.ts";
-import { addTable } from "../../node/cli/commands.ts";
+import { integer, oneOf, required } from "../../command/sdk/command_input.ts";
+import { command } from "../../command/sdk/command_table.ts";
+import { addTable } from "../../command/sdk/commands.ts";
 
 const INPUT = {
   "<side>": oneOf("", ["buy", "sell"]),

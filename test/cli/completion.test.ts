@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import process from "node:process";
 import { promisify } from "node:util";
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
 
 async function offered(...words: readonly string[]): Promise<readonly string[]> {
   const args = scriptArgs(OWN_RUNTIME, "scripts/sealstone.ts", ["complete", "--", ...words]);

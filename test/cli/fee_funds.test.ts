@@ -1,7 +1,7 @@
 /** When a program warns about its money for fees, on a clock that the test sets. */
 
 import t from "tap";
-import { FeeFunds } from "../../node/cli/fee_funds/funds.ts";
+import { FeeFunds } from "../../command/sdk/fee_funds/funds.ts";
 
 /** Reads `balanceAt` each minute. Returns the lines with their minutes. */
 function follow(minutes: number, balanceAt: (minute: number) => number, reserveAt = (_minute: number) => 1) {

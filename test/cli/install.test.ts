@@ -11,24 +11,14 @@ import process from "node:process";
 import t from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
 import { signatureFileText } from "../../cli/upgrade_files.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/paths.ts";
+import { findPeer, findPeerFolder, homeOf, importUrlOf, missingPeersOf, O1JS, PEERS, peersOf, projectOf } from "../../command/peers.ts";
+import { scriptArgs } from "../../command/runtimes.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { blobs } from "../../modules/blobs/api.ts";
-import { validity } from "../../modules/validity/api.ts";
-import { findLibrary } from "../../modules/validity/node/kimchi/library.ts";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/paths.ts";
-import {
-  findPeer,
-  findPeerFolder,
-  homeOf,
-  importUrlOf,
-  missingPeersOf,
-  O1JS,
-  PEERS,
-  peersOf,
-  projectOf,
-} from "../../node/command/peers.ts";
-import { scriptArgs } from "../../node/command/runtimes.ts";
+import { blobs } from "../../exchange/modules/blobs/api.ts";
+import { validity } from "../../exchange/modules/validity/api.ts";
+import { findLibrary } from "../../exchange/modules/validity/node/kimchi/library.ts";
 import { readGenesis, writeGenesis } from "../../node/config/genesis_file.ts";
 import { INSTALLERS } from "../../scripts/gate/installers.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -209,10 +199,10 @@ t.test(
     const program = `console.log([
     typeof ${from("scripts/entries/ccxt.ts")}.sealstone,
     typeof ${from("scripts/entries/ccxt_required.ts")}.sealstone,
-    typeof ${from("modules/validity/node/kimchi/library.ts")}.requireLibrary().backend,
-    typeof (await ${from("modules/blobs/node/erasure_code.ts")}.loadErasureCode()),
-    typeof ${from("modules/statements/commands/books/libraries.ts")}.loadLibrary("pg").Client,
-    typeof (await import(${from("modules/programs/commands/compiler.ts")}.findCompiler())).main,
+    typeof ${from("exchange/modules/validity/node/kimchi/library.ts")}.requireLibrary().backend,
+    typeof (await ${from("exchange/modules/blobs/node/erasure_code.ts")}.loadErasureCode()),
+    typeof ${from("exchange/modules/statements/commands/books/libraries.ts")}.loadLibrary("pg").Client,
+    typeof (await import(${from("exchange/modules/programs/commands/compiler.ts")}.findCompiler())).main,
   ].join(" "));`;
     const args = scriptArgs(OWN_RUNTIME, write("real/load.mjs", program), []);
     if (OWN_RUNTIME === "deno") args.splice(1, 0, "--config", join(PROJECT_ROOT, "deno.json"));

@@ -9,7 +9,7 @@ import { parseAllDocuments } from "yaml";
 import { type InitOptions, initNetwork } from "../../cli/network_init.ts";
 import { describeNetwork } from "../../cli/network_text.ts";
 import { runProgram } from "../../cli/program.ts";
-import { rollups } from "../../modules/rollups/api.ts";
+import { rollups } from "../../exchange/modules/rollups/api.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";

@@ -5,7 +5,7 @@ import os from "node:os";
 import path from "node:path";
 import t from "tap";
 import { runProgram } from "../../cli/program.ts";
-import { exitCodeOf } from "../../node/command/failure.ts";
+import { exitCodeOf } from "../../command/failure.ts";
 import { copyStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { IDENTITY, scriptedSaves } from "../storage/fixtures.ts";

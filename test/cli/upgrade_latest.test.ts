@@ -3,15 +3,15 @@
 import t from "tap";
 import { planLatest } from "../../cli/upgrade_latest.ts";
 import * as upgrade from "../../cli/upgrade_raises.ts";
-import { unaskedOf } from "../../cli/venue_plan/operations.ts";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
+import { unaskedOf } from "../../exchange/cli/venue_plan/operations.ts";
+import { margin } from "../../exchange/modules/margin/api.ts";
+import { compareTiers } from "../../exchange/modules/margin/commands/tier_changes.ts";
+import { announcementOf } from "../../exchange/types/venue/announcement.ts";
 import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../../modules/index.ts";
-import { margin } from "../../modules/margin/api.ts";
-import { compareTiers } from "../../modules/margin/commands/tier_changes.ts";
 import { warnOfOlderRevision } from "../../node/machine/upgrade_watch.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
-import { announcementOf } from "../../types/venue/announcement.ts";
 
 const known = withAllVersions(MODULES).map(({ api }) => api);
 const apisOf = (versions) => known.filter(({ name, version }) => versions[name] === version);

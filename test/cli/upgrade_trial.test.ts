@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import t from "tap";
-import { findPeerFolder } from "../../node/command/peers.ts";
+import { findPeerFolder } from "../../command/peers.ts";
 import { HEIGHT_DISTANCES } from "../../node/limits.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";

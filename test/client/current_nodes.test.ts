@@ -13,8 +13,8 @@ import {
   markets,
   testnetAccount,
 } from "../../client/index.ts";
-import { BTC } from "../../modules/margin/test/margin_fixture.ts";
-import { FAST, openVenue } from "../integrations/ccxt/local_venue.ts";
+import { BTC } from "../../exchange/modules/margin/test/margin_fixture.ts";
+import { FAST, openVenue } from "../../exchange/test/integrations/ccxt/local_venue.ts";
 import { createNativeClient } from "../support/native_client.ts";
 
 t.setTimeout(240_000);

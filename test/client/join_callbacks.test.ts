@@ -1,10 +1,10 @@
 /** The callbacks of calls that share a transaction, and calls of several transactions, against a node in this process. */
 
 import t from "tap";
-import { openSubaccount, placeOrder } from "../../client/market_operations.ts";
-import { awaitTransfers } from "../../client/markets/retry.ts";
-import { BTC } from "../../modules/margin/test/margin_fixture.ts";
-import { FAST, openVenue } from "../integrations/ccxt/local_venue.ts";
+import { openSubaccount, placeOrder } from "../../exchange/client/market_operations.ts";
+import { awaitTransfers } from "../../exchange/client/markets/retry.ts";
+import { BTC } from "../../exchange/modules/margin/test/margin_fixture.ts";
+import { FAST, openVenue } from "../../exchange/test/integrations/ccxt/local_venue.ts";
 
 t.setTimeout(120_000);
 

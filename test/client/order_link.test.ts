@@ -9,8 +9,8 @@ import { createLinkRelay } from "../../client/links/gateway.ts";
 import { canJoin, createJoiner, statusOfPart } from "../../client/links/joining.ts";
 import { LINK_TIMES, OrderLink } from "../../client/links/order_link.ts";
 import { linkUrlOf } from "../../client/links/send.ts";
-import { cancelOrder, placeOrder } from "../../client/market_operations.ts";
 import { linked } from "../../client/operations.ts";
+import { cancelOrder, placeOrder } from "../../exchange/client/market_operations.ts";
 import { recordsIn } from "../../types/rpc/order_link.ts";
 import { openLink } from "../support/link_client.ts";
 

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import t from "tap";
 import { createRpc, createTrader, findMarket, markets, parsePrice, parseSize, placeOrder } from "../../client/index.ts";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { createNativeClient } from "../support/native_client.ts";
 

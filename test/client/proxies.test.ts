@@ -8,7 +8,7 @@ import process from "node:process";
 import { promisify } from "node:util";
 import t from "tap";
 import { WebSocketServer } from "ws";
-import { commandLineOf, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { commandLineOf, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { RpcRequest } from "../../node/rpc/http/server.ts";
 import { loopbackExemptionOf } from "../../types/loopback.ts";
 

@@ -3,8 +3,8 @@
 import { setImmediate as turnEnd } from "node:timers/promises";
 import t from "tap";
 import { canShareCiphertext, createSealedJoiner } from "../../client/links/sealed_joining.ts";
-import { cancelOrder, placeOrder } from "../../client/market_operations.ts";
 import { linked, transfer } from "../../client/operations.ts";
+import { cancelOrder, placeOrder } from "../../exchange/client/market_operations.ts";
 
 function openJoiner(t, verdict = (_calls, _how) => undefined) {
   const sent = [];

@@ -2,9 +2,9 @@
 
 import t from "tap";
 import { catalogOf, findAsset, findMarket, formatPrice, parsePrice, parseSize } from "../../client/catalog.ts";
-import { previewOrder } from "../../client/market_preview.ts";
 import { formatUnits, InputError, parseUnits } from "../../client/units.ts";
-import { CASH, COIN, GRAINS, MARKET, MarketFixture, order, PARAMETERS } from "../../modules/markets/test/market_fixture.ts";
+import { previewOrder } from "../../exchange/client/market_preview.ts";
+import { CASH, COIN, GRAINS, MARKET, MarketFixture, order, PARAMETERS } from "../../exchange/modules/markets/test/market_fixture.ts";
 import { ALICE, BOB, ISSUER } from "../ledger/ledger_fixture.ts";
 import { fc } from "../support/seeded.ts";
 

@@ -15,7 +15,13 @@ import {
   validatorSetContext,
 } from "../../crypto/hashes.ts";
 import { publicKeysOf, sealKeyFile } from "../../crypto/key_file.ts";
-import { evidenceCodec as bridgeEvidenceCodec } from "../../modules/bridges/wire/evidence.ts";
+import { evidenceCodec as bridgeEvidenceCodec } from "../../exchange/modules/bridges/wire/evidence.ts";
+import {
+  marketEventProofCodec,
+  orderProofCodec,
+  receiptProofCodec,
+  subaccountProofCodec,
+} from "../../exchange/types/markets/market_proof.ts";
 import { bidCodec, bidSigningBytes, bundleContentCodec, bundleLabelOf, encodeBundle, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
@@ -34,7 +40,6 @@ import {
   successorGenesisCodec,
 } from "../../types/genesis.ts";
 import { Height, type TransactionHash } from "../../types/ids.ts";
-import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/markets/market_proof.ts";
 import { reportCodec } from "../../types/members/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedReadinessProofCodec } from "../../types/members/member_request.ts";
 import { memberTableCodec } from "../../types/members/member_table.ts";

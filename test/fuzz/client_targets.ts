@@ -6,7 +6,7 @@ import { openStream } from "../../client/event_connections.ts";
 import { genesisOf } from "../../client/genesis.ts";
 import { historyPageOf } from "../../client/history.ts";
 import { objectOf } from "../../client/json.ts";
-import * as markets from "../../client/market_answers.ts";
+import * as markets from "../../exchange/client/market_answers.ts";
 import { genesisToJson } from "../../node/config/genesis_file.ts";
 import { type Check, roundTrip, type Target, textTarget } from "./target.ts";
 import { GENESIS_FILES } from "./text_targets.ts";

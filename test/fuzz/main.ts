@@ -2,9 +2,9 @@
 
 import { randomInt } from "node:crypto";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
-import { helpOf, integerOf, readOptions, required } from "../../node/command/options.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
+import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
+import { helpOf, integerOf, readOptions, required } from "../../command/options.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../command/run.ts";
 import { fuzz, replayCommand } from "./supervisor.ts";
 
 const SECONDS = 60;

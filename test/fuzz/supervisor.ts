@@ -8,7 +8,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME } from "../../command/runtimes.ts";
 import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
 import type { Case } from "./target.ts";
 

@@ -1,12 +1,12 @@
 /** How the kernel treats its module list, and what the port answers where a feature is missing. */
 
 import t from "tap";
+import { marketGenesis, PARAMETERS } from "../../exchange/modules/markets/test/market_fixture.ts";
 import { findGenesisError } from "../../ledger/genesis_state.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import type { ModuleHooks } from "../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
-import { marketGenesis, PARAMETERS } from "../../modules/markets/test/market_fixture.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../types/members/members.ts";
 import { defineModule } from "../../types/modules/declaration.ts";

@@ -2,10 +2,10 @@
 
 import t from "tap";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { marketsOf } from "../../exchange/modules/markets/state/index.ts";
+import { CASH, describe, endsOf, MarketFixture, marketGenesis, order } from "../../exchange/modules/markets/test/market_fixture.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { WrongInheritance } from "../../ledger/modules/hooks.ts";
-import { marketsOf } from "../../modules/markets/state/index.ts";
-import { CASH, describe, endsOf, MarketFixture, marketGenesis, order } from "../../modules/markets/test/market_fixture.ts";
 import { FUNDS, idOf, MemberChain } from "../../modules/members/test/member_chain.ts";
 import { Height, TimestampMs } from "../../types/ids.ts";
 import { bytesOfChunk } from "../../types/sync/chunk.ts";

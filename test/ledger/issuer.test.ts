@@ -1,10 +1,10 @@
 /** What docs/concepts/trust.md says of an asset's issuer, on the example venue. */
 
 import t from "tap";
-import { deposit, openSubaccount, withdraw } from "../../client/market_operations.ts";
 import { closeAsset, pend, transfer } from "../../client/operations.ts";
-import { MARKETS_ACCOUNT } from "../../types/markets/markets.ts";
-import { idOf, openExampleVenue } from "../support/example_venue.ts";
+import { deposit, openSubaccount, withdraw } from "../../exchange/client/market_operations.ts";
+import { idOf, openExampleVenue } from "../../exchange/test/support/example_venue.ts";
+import { MARKETS_ACCOUNT } from "../../exchange/types/markets/markets.ts";
 
 const ETHER = 10n ** 18n;
 

@@ -2,12 +2,12 @@
 
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { withRevision } from "../../crypto/planned_revision.ts";
+import { MARKET_LIMITS } from "../../exchange/modules/markets/limits.ts";
 import { createLedgerWithLimits, type Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "../../ledger/limits.ts";
 import { strictAudit } from "../../ledger/modules/ledger_audit.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import { BUILDERS_MAX } from "../../modules/builders/api.ts";
-import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
 import type {
   ExecutableBlock,
   ExecutionResult,

@@ -2,10 +2,10 @@
 
 import t from "tap";
 import { closeAccount, linked, pend, post, reserve, transfer, voidPending } from "../../client/operations.ts";
+import { DAY_MS, idOf, openExampleVenue, slotsOf } from "../../exchange/test/support/example_venue.ts";
 import { rent } from "../../modules/rent/api.ts";
 import { encodeAccountKeys } from "../../types/rent/leaf.ts";
 import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
-import { DAY_MS, idOf, openExampleVenue, slotsOf } from "../support/example_venue.ts";
 
 const amount = 1_000n * 10n ** 18n;
 

@@ -7,7 +7,7 @@ import { cp, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { prepareDirectory } from "../../testnet/network/directory.ts";
 import { TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 import { type Cluster, createCluster } from "../../testnet/processes/cluster.ts";

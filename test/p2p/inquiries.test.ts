@@ -2,7 +2,7 @@
 
 import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
-import { node as markets } from "../../modules/markets/node/index.ts";
+import { node as markets } from "../../exchange/modules/markets/node/index.ts";
 import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { findRuntime } from "../../node/command/runtimes.ts";
+import { findRuntime } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import type { Listing } from "./comparison.ts";
 

@@ -3,12 +3,12 @@
 import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { decodeMarketEvents } from "../../exchange/types/markets/market_event.ts";
+import { MARKET_OPERATION_KINDS } from "../../exchange/types/markets/market_operation.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../types/application.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { genesisCodec } from "../../types/genesis.ts";
-import { decodeMarketEvents } from "../../types/markets/market_event.ts";
-import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import { operationRunsOf } from "../../types/modules/long_operation.ts";
 import { localErrorOf } from "../../types/modules/result_codes.ts";
 import { KERNEL_ID } from "../../types/modules/upgrade_plan.ts";

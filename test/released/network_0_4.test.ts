@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
-import { readSettings } from "../../integrations/hyperliquid/settings.ts";
+import { readSettings } from "../../exchange/integrations/hyperliquid/settings.ts";
 import { unpack } from "./archive.ts";
 import { blockOfAll, jsonOf, type LocalNode, startLocal } from "./local_nodes.ts";
 import { moveToFreePorts } from "./released_network.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import t from "tap";
 import * as today from "../../client/index.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
-import { statements } from "../../modules/statements/api.ts";
+import { statements } from "../../exchange/modules/statements/api.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { writeNetworkFiles } from "../../testnet/network/network_files.ts";

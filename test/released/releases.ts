@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Test } from "tap";
 import type * as Sdk from "../../client/index.ts";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 
 /** Releases 0.3.0 to 0.7.0, whose records also have declarations, keys and the client's files. */
 export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae", "567fa359"] as const;

@@ -1,7 +1,7 @@
 /** The chaos scenario `release_upgrade` on real processes: four validators of a release become today's one after the other, under load. */
 
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
 import { checkOut, type Release, skipWithout, temporaryDirectory } from "./releases.ts";

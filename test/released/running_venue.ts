@@ -6,7 +6,7 @@ import { openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import type { Test } from "tap";
-import { commandLineOf } from "../../node/command/runtimes.ts";
+import { commandLineOf } from "../../command/runtimes.ts";
 import { addToJson, until } from "./local_nodes.ts";
 import { moveToFreePorts } from "./released_network.ts";
 import { temporaryDirectory } from "./releases.ts";

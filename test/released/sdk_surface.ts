@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
 import type * as Sdk from "../../client/index.ts";
-import { exchangeClassOf } from "../../integrations/ccxt/exchange.ts";
+import { exchangeClassOf } from "../../exchange/integrations/ccxt/exchange.ts";
 import { isObject, type Listing } from "./comparison.ts";
 
 const ROOT = new URL("../../", import.meta.url);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import t from "tap";
 import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
 import { initNetwork } from "../../cli/network_init.ts";
-import { commandLineOf } from "../../node/command/runtimes.ts";
+import { commandLineOf } from "../../command/runtimes.ts";
 import { checkOut, RELEASES, SCENARIOS_RELEASE, skipWithout, temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(600_000);

@@ -5,13 +5,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
+import { findHeldRate } from "../../exchange/scripts/bench/orders/held_rate.ts";
+import { evaluateHold } from "../../exchange/scripts/bench/orders/hold_verdict.ts";
+import { ENCRYPTED_ROW, ORDERS_ROW, rowOf } from "../../exchange/scripts/bench/orders/rows.ts";
+import { stepsFor } from "../../exchange/scripts/bench/orders/steps.ts";
 import { type CheckoutContext, withCheckout } from "../../scripts/bench/checkout.ts";
 import { runTestnetOf, type TestnetSummary } from "../../scripts/bench/cluster.ts";
 import { compareRow, describeComparison, ROWS, type Row } from "../../scripts/bench/comparison.ts";
-import { findHeldRate } from "../../scripts/bench/orders/held_rate.ts";
-import { evaluateHold } from "../../scripts/bench/orders/hold_verdict.ts";
-import { ENCRYPTED_ROW, ORDERS_ROW, rowOf } from "../../scripts/bench/orders/rows.ts";
-import { stepsFor } from "../../scripts/bench/orders/steps.ts";
 import { parseOptions } from "../../testnet/options/options.ts";
 
 const say = (): void => undefined;

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import { deadLinksOf, isShipped } from "../../scripts/package/links.ts";
 
 t.test("isShipped: the manual, the alert rules, the dashboard for Grafana and the sources, and no test", async (t) => {
@@ -17,7 +17,12 @@ t.test("isShipped: the manual, the alert rules, the dashboard for Grafana and th
     "node/limits.ts",
   ])
     t.ok(isShipped(path, files), path);
-  for (const path of ["test/support/peers.ts", "modules/margin/test/crash.test.ts", "docs/.vitepress/config.js", "venue/account.seed"])
+  for (const path of [
+    "test/support/peers.ts",
+    "exchange/modules/margin/test/crash.test.ts",
+    "docs/.vitepress/config.js",
+    "venue/account.seed",
+  ])
     t.notOk(isShipped(path, files), path);
 });
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
 import { parseSimulateOptions } from "../../simulator/options.ts";

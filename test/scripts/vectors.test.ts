@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import t from "tap";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
 import { VECTORS_DIRECTORY } from "../../scripts/vectors/directory.ts";
 import { downloaderOf } from "../../scripts/vectors/download.ts";
 import { hashOf, provideVectors } from "../../scripts/vectors/provide.ts";

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 
 t.test("package.json and deno.json: one version, one licence", async (t) => {
   const [npm, jsr] = ["package.json", "deno.json"].map(

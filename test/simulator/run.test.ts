@@ -6,7 +6,7 @@ import { expandSeed } from "../../chaos/scenario/expand.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import { seedWithRevision } from "../../chaos/scenario/revision.ts";
 import type { TraceEvent } from "../../chaos/trace/events.ts";
-import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
 import { ScenarioError } from "../../simulator/run.ts";

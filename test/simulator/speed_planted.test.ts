@@ -6,7 +6,7 @@ import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { readScenario } from "../../chaos/scenario/read.ts";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { MUTANT_VARIABLE } from "../../simulator/mutants/apply.ts";
 import { PRELOAD } from "../../simulator/mutants/test_run.ts";
 import { runScenario } from "../../simulator/run.ts";

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { createTally } from "../../chaos/modules/tally.ts";
-import { createOutput } from "../../node/command/output.ts";
+import { createOutput } from "../../command/output.ts";
 import { createProgress, describeBar } from "../../scripts/simulate/progress.ts";
 import { exitCodeOfSweeps, Sweep, summaryOf } from "../../simulator/sweep.ts";
 

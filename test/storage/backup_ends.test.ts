@@ -5,7 +5,7 @@ import os from "node:os";
 import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import t, { type Test } from "tap";
-import { MarketEvents } from "../../modules/markets/node/event_store.ts";
+import { MarketEvents } from "../../exchange/modules/markets/node/event_store.ts";
 import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { inspectStore } from "../../storage/inspection.ts";

@@ -5,7 +5,7 @@ import os from "node:os";
 import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
-import { MarketEvents } from "../../modules/markets/node/event_store.ts";
+import { MarketEvents } from "../../exchange/modules/markets/node/event_store.ts";
 import { writeError } from "../../storage/errors.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { fullDiskOf } from "../../storage/files/full_disk.ts";

@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import { isMainThread } from "node:worker_threads";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { runThread } from "../../node/threads/worker.ts";
 
 export function echo({ setup, port, log, loadModules, fail }) {

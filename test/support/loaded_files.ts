@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 
 /** Static and dynamic imports. Imports of types are not loaded. Nor are the `sim`, `testnet` and `chaos` parts of the module list:
  *  only code in `simulator/` and `testnet/` calls them. */

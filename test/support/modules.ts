@@ -1,10 +1,10 @@
 /** The modules of this release, for tests that start a node or create a ledger. */
 
+import type { MarketLimits } from "../../exchange/modules/markets/limits.ts";
+import { marketsWithLimits } from "../../exchange/modules/markets/state/index.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { buildersWithLimit } from "../../modules/builders/state/index.ts";
 import { MODULES } from "../../modules/index.ts";
-import type { MarketLimits } from "../../modules/markets/limits.ts";
-import { marketsWithLimits } from "../../modules/markets/state/index.ts";
 import { loadStates } from "../../node/modules/entry.ts";
 import { loadNodeParts } from "../../node/modules/host.ts";
 import type { HostedModule } from "../../node/modules/interface.ts";

@@ -2,7 +2,7 @@
 
 import process from "node:process";
 import { runProgram } from "../../cli/program.ts";
-import { reportFailure } from "../../node/command/failure.ts";
+import { reportFailure } from "../../command/failure.ts";
 
 /** `json` is the standard output, if that is JSON. What tap writes meanwhile passes, except with `--text`, whose output cannot be told from it. */
 export async function runSealstone(...args: readonly string[]) {

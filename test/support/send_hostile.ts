@@ -1,8 +1,8 @@
 /** Sends the hostile connections of `test/node/hostile_input.test.ts` to listeners of your own on this machine. See `--help`. */
 
 import process from "node:process";
-import { asksForHelp, helpOf, integerOf, readOptions, required } from "../../node/command/options.ts";
-import { runCommand } from "../../node/command/run.ts";
+import { asksForHelp, helpOf, integerOf, readOptions, required } from "../../command/options.ts";
+import { runCommand } from "../../command/run.ts";
 import { sendHostile } from "./hostile/listeners.ts";
 
 const OPTIONS = {

@@ -1,7 +1,15 @@
 /** Every wire type with its arbitrary, in one table, so that no test of encodings forgets one. */
 
 import fc from "fast-check";
-import { evidenceCodec as bridgeEvidenceCodec } from "../../modules/bridges/wire/evidence.ts";
+import { evidenceCodec as bridgeEvidenceCodec } from "../../exchange/modules/bridges/wire/evidence.ts";
+import { bridgeEvidences } from "../../exchange/test/support/bridge_arbitraries.ts";
+import * as markets from "../../exchange/test/support/market_arbitraries.ts";
+import {
+  marketEventProofCodec,
+  orderProofCodec,
+  receiptProofCodec,
+  subaccountProofCodec,
+} from "../../exchange/types/markets/market_proof.ts";
 import { bidCodec, bundleContentCodec, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
@@ -19,7 +27,6 @@ import {
 } from "../../types/genesis.ts";
 import type { BatchId } from "../../types/ids.ts";
 import { FRAME_BYTES_MAX } from "../../types/limits.ts";
-import { marketEventProofCodec, orderProofCodec, receiptProofCodec, subaccountProofCodec } from "../../types/markets/market_proof.ts";
 import { reportCodec } from "../../types/members/member_report.ts";
 import { memberRequestCodec, signedMemberRequestCodec, signedReadinessProofCodec } from "../../types/members/member_request.ts";
 import { memberTableCodec } from "../../types/members/member_table.ts";
@@ -56,10 +63,8 @@ import { handoverMessage } from "../conformance/keygen_samples.ts";
 import * as modules from "../conformance/module_samples.ts";
 import { listings, origin } from "../conformance/samples.ts";
 import * as arbitraries from "./arbitraries.ts";
-import { bridgeEvidences } from "./bridge_arbitraries.ts";
 import * as opening from "./decryption_arbitraries.ts";
 import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
-import * as markets from "./market_arbitraries.ts";
 import * as sealed from "./sealed_arbitraries.ts";
 
 export type AnyDecoded =

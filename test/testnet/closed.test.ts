@@ -2,10 +2,10 @@
 
 import t from "tap";
 import { createRpc } from "../../client/index.ts";
-import { cancelOrder, deposit, openSubaccount, placeOrder } from "../../client/market_operations.ts";
-import { createTrader } from "../../client/trader.ts";
+import { cancelOrder, deposit, openSubaccount, placeOrder } from "../../exchange/client/market_operations.ts";
+import { createTrader } from "../../exchange/client/trader.ts";
+import { DEPOSIT, FIRST_PRICE } from "../../exchange/testnet/market_parameters.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
-import { DEPOSIT, FIRST_PRICE } from "../../testnet/modules/market_parameters.ts";
 import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { useOwnRegistry } from "./own_registry.ts";
 

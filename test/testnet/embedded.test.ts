@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { accountFromSeed, type ChainId, createGateway, createRpc, type Fetch } from "../../client/index.ts";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { toHex } from "../../types/bytes.ts";
 import { checkDashboard } from "./dashboard_journeys.ts";

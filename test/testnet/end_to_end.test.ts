@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import process from "node:process";
 import t, { type Test } from "tap";
-import { commandLineOf, findRuntime, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { commandLineOf, findRuntime, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { openRelease } from "../released/released_network.ts";
 import { type Event, type Outcome, runTestnet } from "./run_testnet.ts";
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { buildSync } from "esbuild";
 import type { Test } from "tap";
 import { createRpc, parseUnits } from "../../client/index.ts";
-import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import { findChromium, openBrowser } from "../../scripts/bench/chromium.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import type { Testnet, TestnetAccount } from "../../scripts/entries/testnet.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import t from "tap";
 import { createClient, post, verifyReservation } from "../../client/index.ts";
-import { findRuntime, OWN_RUNTIME } from "../../node/command/runtimes.ts";
+import { findRuntime, OWN_RUNTIME } from "../../command/runtimes.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { linkPackage } from "../../scripts/docs/project.ts";
 import { accountsOf, startThree } from "../released/indexed_network.ts";

@@ -2,7 +2,7 @@
 
 import { spawn } from "node:child_process";
 import process from "node:process";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import type { Summary } from "../../testnet/run/summary.ts";
 
 export interface Event {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { runProcess } from "../../scripts/gate/processes.ts";
 import { type Event, runTestnet } from "./run_testnet.ts";
 

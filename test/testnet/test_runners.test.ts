@@ -7,7 +7,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { findRuntime, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { findRuntime, PROJECT_ROOT } from "../../command/runtimes.ts";
 
 t.setTimeout(900_000);
 

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { type Check, checkOf, verdictOf } from "../../chaos/verdict/verdict.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import type { Monitor } from "../../testnet/monitor/monitor.ts";
 import { createRpcClient } from "../../testnet/monitor/rpc_client.ts";
 import type { RunResult } from "../../testnet/run/summary.ts";

@@ -74,7 +74,9 @@ t.test("defineCodec: a version that is no byte or zero, assertion", async (t) =>
 
 t.test("defineCodec: every codec of types/ and of the modules' wire/, in the table of these tests", async (t) => {
   const cwd = path.resolve(import.meta.dirname, "..", "..");
-  const sources = globSync(["types/**/*.ts", "modules/*/wire/**/*.ts"], { cwd }).map((name) => readFileSync(path.join(cwd, name), "utf8"));
+  const sources = globSync(["{,exchange/}types/**/*.ts", "{,exchange/}modules/*/wire/**/*.ts"], { cwd }).map((name) =>
+    readFileSync(path.join(cwd, name), "utf8"),
+  );
   const defined = sources.flatMap((source) =>
     [...source.matchAll(/(?:defineCodec\(|Codec<.*> = )\{\s*name: "(\w+)"/g)].map((match) => match[1]),
   );

@@ -4,9 +4,9 @@
 import type { Account } from "../../client/keys.ts";
 import { signOpen } from "../../client/open.ts";
 import { builderRegister, transfer } from "../../client/operations.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";

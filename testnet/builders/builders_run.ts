@@ -1,7 +1,7 @@
 /** The builders' part of a run: starts them, sends them bundles, counts their bids, and kills them half-way if asked. It loads
  *  `builders.ts` only if the run has builders. */
 
-import type { Output } from "../../node/command/output.ts";
+import type { Output } from "../../command/output.ts";
 import type { Monitor } from "../monitor/monitor.ts";
 import type { RpcClient } from "../monitor/rpc_client.ts";
 import type { NetworkFiles } from "../network/network_files.ts";

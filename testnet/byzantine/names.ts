@@ -2,7 +2,7 @@
 
 import { FAST_STRATEGIES, STRATEGIES, type StrategyName } from "../../chaos/scenario/manifest.ts";
 import { snakeCase, suggestionFor } from "../../chaos/scenario/spelling.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 
 /** Ends all strategies of a validator. */
 export const HONEST = "honest";

@@ -6,7 +6,7 @@
 import type { Outgoing } from "../../chaos/byzantine/strategy.ts";
 import { kindOf } from "../../chaos/network/wire.ts";
 import type { WireMessage } from "../../chaos/trace/events.ts";
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network, NetworkHandlers } from "../../p2p/interface.ts";
 import { ValidatorIndex } from "../../types/ids.ts";

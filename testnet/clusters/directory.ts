@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { usageFailure } from "../../node/command/failure.ts";
+import { usageFailure } from "../../command/failure.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import { attempt, keptNetworkIn, removeCreated } from "../network/directory.ts";
 

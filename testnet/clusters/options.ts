@@ -1,6 +1,6 @@
 /** The option `--clusters`, which a measured run, `up` and `export` share. */
 
-import { integerOf, type OptionValues } from "../../node/command/options.ts";
+import { integerOf, type OptionValues } from "../../command/options.ts";
 
 export const CLUSTERS_MAX = 8;
 

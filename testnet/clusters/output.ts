@@ -1,6 +1,6 @@
 /** Lets several clusters write to one output. Lines and events say which cluster they are from. */
 
-import type { Output } from "../../node/command/output.ts";
+import type { Output } from "../../command/output.ts";
 
 export const labelled = (cluster: number, text: string): string => `cluster ${cluster}: ${text}`;
 

@@ -3,8 +3,8 @@
 
 import { describeVerdict } from "../../chaos/verdict/describe.ts";
 import { mergeChecks, verdictOf } from "../../chaos/verdict/verdict.ts";
-import { EXIT_CODES } from "../../node/command/failure.ts";
-import type { Output } from "../../node/command/output.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
+import type { Output } from "../../command/output.ts";
 import type { RunContext } from "../run/parts.ts";
 import { headlineOf, type Summary } from "../run/summary.ts";
 import { type Run, startRun } from "../run.ts";

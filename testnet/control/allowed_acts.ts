@@ -1,7 +1,7 @@
 /** The actions that each state of a validator allows. */
 
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import type { ProcessAct } from "./commands.ts";
 
 const GONE = ["stopped", "killed", "ended", "refused"] as const satisfies readonly ValidatorState[];

@@ -1,7 +1,7 @@
 /** What `up` and `status` print about a testnet's addresses and funded accounts. */
 
 import { TESTNET_ACCOUNTS } from "../../client/testnet.ts";
-import { formatTable } from "../../node/command/result.ts";
+import { formatTable } from "../../command/result.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import { describeRegions } from "../options/regions.ts";
 import { describeStatus, type LiveStatus } from "./status.ts";

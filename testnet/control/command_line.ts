@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
-import { integerOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
-import { createOutput, type Output } from "../../node/command/output.ts";
+import { CommandFailure, EXIT_CODES, failureOf } from "../../command/failure.ts";
+import { integerOf, type OptionValues, readOptionsAndWords } from "../../command/options.ts";
+import { createOutput, type Output } from "../../command/output.ts";
 import { CONTROL_OPTIONS, commandHelpOf } from "../help/commands.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
 import { namingKeys } from "../modules/workload_keys.ts";

@@ -6,7 +6,7 @@ import { CONNECTION_FAULTS } from "../../chaos/faults/traits.ts";
 import { actionsOf, rolesOf } from "../../chaos/scenario/fault_actions.ts";
 import { byzantineSchema, faultSchema, isByzantine } from "../../chaos/scenario/fault_schema.ts";
 import { either } from "../../chaos/scenario/fields.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { pathText } from "../../node/config/json_file.ts";
 import type { StoreDamage } from "../disk/damage.ts";
 import type { FaultInForce } from "../faults/in_force.ts";

@@ -9,8 +9,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, s
 import { join } from "node:path";
 import process from "node:process";
 import * as z from "zod";
-import { CommandFailure, messageOf, systemCodeOf } from "../../node/command/failure.ts";
-import { isPrivateDirectory, registryPath } from "../../node/command/testnet_registry.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
+import { isPrivateDirectory, registryPath } from "../../command/testnet_registry.ts";
 import { readTextFileSync } from "../../node/config/text_file.ts";
 import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import { CLUSTERS_MAX } from "../clusters/options.ts";

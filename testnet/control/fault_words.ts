@@ -2,7 +2,7 @@
  *  scenario files validates their values. */
 
 import type { FaultInput } from "../../chaos/faults/index.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { HONEST, strategiesOf } from "../byzantine/names.ts";
 import type { StoreDamage } from "../disk/damage.ts";
 import { liveCommandOf } from "../faults/live_command.ts";

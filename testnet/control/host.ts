@@ -2,8 +2,8 @@
  *  aborts the start if that command goes away first. Afterwards it is detached from the terminal, and ends on `down` or a signal. */
 
 import process from "node:process";
-import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
-import { END_SIGNALS } from "../../node/command/run.ts";
+import { CommandFailure, EXIT_CODES, failureOf } from "../../command/failure.ts";
+import { END_SIGNALS } from "../../command/run.ts";
 import { type HostedClusters, hostClusters } from "../clusters/hosted.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
 import { type HostUpdate, STAY } from "./host_updates.ts";

@@ -1,6 +1,6 @@
 /** The messages between `up` and the host process during the start. */
 
-import type { FailureCode } from "../../node/command/failure.ts";
+import type { FailureCode } from "../../command/failure.ts";
 import type { TestnetAccess } from "./banner.ts";
 import type { LiveStatus } from "./status.ts";
 

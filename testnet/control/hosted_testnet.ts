@@ -7,10 +7,10 @@ import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { createSender } from "../../client/sender.ts";
 import { FAUCET_WAIT_MS } from "../../client/testnet.ts";
 import { formatUnits } from "../../client/units.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { mayPublish, publishAddress } from "../../command/testnet_registry.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { mayPublish, publishAddress } from "../../node/command/testnet_registry.ts";
 import { toHex } from "../../types/bytes.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
@@ -119,7 +119,7 @@ async function venueOf(plan: HostPlan, modules: readonly TestnetModule[]) {
   const { name, venue, validators: given, modulePlans: plans, regions = [], revision } = plan;
   if (venue === undefined) return {};
   try {
-    const testnetVenue = await (await import("../venue/testnet_venue.ts")).readTestnetVenue(venue.file, modules, revision);
+    const testnetVenue = await (await import("../../exchange/testnet/testnet_venue.ts")).readTestnetVenue(venue.file, modules, revision);
     const validators = venue.hasValidators ? given : testnetVenue.validators;
     requireValidators(regions, validators);
     const modulePlans = [...plans, ...testnetVenue.plans.filter((own) => plans.every((each) => each.name !== own.name))];

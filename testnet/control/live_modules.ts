@@ -1,6 +1,7 @@
 /** The modules' workload on a testnet that stays up: what genesis needs for it, and its start and stop. */
 
 import { setTimeout as wait } from "node:timers/promises";
+import type { TestnetVenue } from "../../exchange/testnet/testnet_venue.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { activatedOf, withPlannedWorkload } from "../modules/activation.ts";
 import {
@@ -16,7 +17,6 @@ import { reportOf } from "../modules/shutdown.ts";
 import { accountRangesOf } from "../network/parameters.ts";
 import type { ClusterOptions } from "../processes/cluster.ts";
 import { runningMs } from "../processes/running_time.ts";
-import type { TestnetVenue } from "../venue/testnet_venue.ts";
 
 export interface LiveModules {
   readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments" | "venue">;

@@ -3,10 +3,10 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
-import type { FinalityChoice } from "../../node/command/finality_option.ts";
-import type { RevisionChoice } from "../../node/command/revision_option.ts";
-import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import type { FinalityChoice } from "../../command/finality_option.ts";
+import type { RevisionChoice } from "../../command/revision_option.ts";
+import { type RuntimeChoice, runtimeOf } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
 import { type FaultInForce, ofLinks } from "../faults/in_force.ts";

@@ -3,8 +3,8 @@
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { escapeControls, systemCodeOf } from "../../node/command/failure.ts";
-import type { Output } from "../../node/command/output.ts";
+import { escapeControls, systemCodeOf } from "../../command/failure.ts";
+import type { Output } from "../../command/output.ts";
 import type { TestnetDirectory } from "./directories.ts";
 import { readableLine } from "./log_lines.ts";
 

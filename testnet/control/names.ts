@@ -1,7 +1,7 @@
 /** The command names of `npm run testnet`. Keep this file light: every run loads it first. */
 
 import { suggestionFor } from "../../chaos/scenario/spelling.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { FAULT_COMMANDS, faultNameOf } from "./fault_commands.ts";
 
 export const EXPORT = "export";

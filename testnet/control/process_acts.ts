@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
-import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
 import { damageStore } from "../disk/damage.ts";
 import { isCausedByDiskError, isDiskErrorExit } from "../disk/error_exit.ts";
 import type { FaultInForce } from "../faults/in_force.ts";

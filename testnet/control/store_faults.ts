@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { cp, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { folderNameOf } from "../processes/cluster.ts";
 
 export interface StoreFaults {

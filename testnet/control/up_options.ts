@@ -1,11 +1,12 @@
 /** The options of `testnet up`. `startTestnet` takes the same ones in camel case, and reads them with the same function (TN24). */
 
+import { usageFailure } from "../../command/failure.ts";
+import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../command/finality_option.ts";
+import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../command/options.ts";
+import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../command/revision_option.ts";
+import { OWN_RUNTIME, type RuntimeChoice } from "../../command/runtimes.ts";
+import { VENUE_OPTION, type VenueChoice, venueChoiceOf } from "../../exchange/testnet/option.ts";
 import { BUILDER_OPTION } from "../../node/builder/file_option.ts";
-import { usageFailure } from "../../node/command/failure.ts";
-import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
-import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../node/command/options.ts";
-import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
-import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
@@ -19,7 +20,6 @@ import { RECEIPTS_OPTIONS, receiptsOf } from "../options/receipts_option.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../options/regions.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../options/signatures_option.ts";
 import { SIGNERS_OPTIONS, type SignersChoice, signersOf } from "../signers/options.ts";
-import { VENUE_OPTION, type VenueChoice, venueChoiceOf } from "../venue/option.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 
 /** What to start. It is plain JSON, because `up` passes it to the host process. */

@@ -5,7 +5,7 @@
 import { timingSafeEqual } from "node:crypto";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import * as z from "zod";
-import { CommandFailure, EXIT_CODES, type FailureCode, failureOf, messageOf } from "../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES, type FailureCode, failureOf, messageOf } from "../../command/failure.ts";
 import type { FaultFeed, FaultInForce } from "../faults/in_force.ts";
 import { afterRunning } from "../processes/running_time.ts";
 

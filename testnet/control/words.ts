@@ -2,8 +2,8 @@
 
 import { joined } from "../../chaos/report/words.ts";
 import { suggestionFor } from "../../chaos/scenario/spelling.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
-import type { OptionValues } from "../../node/command/options.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import type { OptionValues } from "../../command/options.ts";
 import { namesRole } from "../signers/options.ts";
 import { LIVE_LOAD_MAX, type LiveCommand } from "./commands.ts";
 import { COMMANDS_WITH_KINDS, FAULT_COMMANDS, faultNameOf } from "./fault_commands.ts";

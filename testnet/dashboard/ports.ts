@@ -2,8 +2,8 @@
 
 import type { AddressInfo, Server } from "node:net";
 import process from "node:process";
-import { CommandFailure, systemCodeOf } from "../../node/command/failure.ts";
-import { defaultPort } from "../../node/command/testnet_registry.ts";
+import { CommandFailure, systemCodeOf } from "../../command/failure.ts";
+import { defaultPort } from "../../command/testnet_registry.ts";
 
 export interface Ports {
   /** The first of these that is free is used. 0 stands for any free port. */

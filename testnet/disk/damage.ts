@@ -7,7 +7,7 @@
 
 import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { ByteReader, ByteWriter } from "../../storage/files/byte_io.ts";
 import { CHECKSUM_BYTES, FRAME_HEADER_BYTES, FRAME_TYPES, frameHead, frameHeader } from "../../storage/logs/frame.ts";
 import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts";

@@ -1,6 +1,6 @@
 /** Tells the exit that a node owes its operator after EIO from a crash (CF23). */
 
-import { EXIT_CODES } from "../../node/command/failure.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
 import type { FaultInForce } from "../faults/in_force.ts";
 import type { ProcessExit } from "../processes/processes.ts";
 

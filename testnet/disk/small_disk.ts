@@ -4,8 +4,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, rmSync, statfsSync, statSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { systemCodeOf } from "../../node/command/failure.ts";
-import type { CommandLine } from "../../node/command/runtimes.ts";
+import { systemCodeOf } from "../../command/failure.ts";
+import type { CommandLine } from "../../command/runtimes.ts";
 import { isInNodeNamespace } from "../kernel/addresses.ts";
 
 const MIB = 1_024 * 1_024;

@@ -3,18 +3,18 @@
 
 import { randomBytes } from "node:crypto";
 import process from "node:process";
+import { EXIT_CODES } from "../../command/failure.ts";
+import { createOutput } from "../../command/output.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { withFinality } from "../../crypto/planned_finality.ts";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { withRevision } from "../../crypto/planned_revision.ts";
-import { EXIT_CODES } from "../../node/command/failure.ts";
-import { createOutput } from "../../node/command/output.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../exchange/types/markets/markets.ts";
 import { validatorFromJson } from "../../node/config/genesis_file.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { activatedOf, activationPlanOf } from "../modules/activation.ts";
 import type { ModuleService, TestnetModule } from "../modules/module_testnet.ts";

@@ -1,8 +1,8 @@
 /** Kubernetes: what all validators share, and a file for each validator, whose keys no other pod can read. */
 
 import { isMap, parseAllDocuments, stringify } from "yaml";
-import { usageFailure } from "../../node/command/failure.ts";
-import type { VenueProgram } from "../../node/venue_file/venue.ts";
+import { usageFailure } from "../../command/failure.ts";
+import type { VenueProgram } from "../../exchange/venue_file/venue.ts";
 import { imageCommentOf, imageOf } from "./image.ts";
 import { closedObjects, LABEL, privatePolicy, RPC_LABELS } from "./network_policy.ts";
 import {

@@ -2,11 +2,11 @@
 
 import { isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";
-import { usageFailure } from "../../node/command/failure.ts";
-import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
-import { isHost } from "../../node/command/hosts.ts";
-import { choiceOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
-import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
+import { usageFailure } from "../../command/failure.ts";
+import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../command/finality_option.ts";
+import { isHost } from "../../command/hosts.ts";
+import { choiceOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../command/options.ts";
+import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../command/revision_option.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";

@@ -1,6 +1,6 @@
 /** No supervisor: a folder for each host, from which `sealstone validator` runs. All paths are relative, so the folder can be copied anywhere. */
 
-import { isLoopback } from "../../node/command/hosts.ts";
+import { isLoopback } from "../../command/hosts.ts";
 import { configurationOf, type Engine, genesisFileOf, hostFiles } from "./parts.ts";
 import { addressOf } from "./placement.ts";
 

@@ -1,8 +1,8 @@
 /** TN13: the programs of a venue, such as price reporters and witnesses. Each runs beside one validator, or on a host of its own
  *  with a full node, and gets its own files alone. */
 
-import { usageFailure } from "../../node/command/failure.ts";
-import { isHost, isLoopback } from "../../node/command/hosts.ts";
+import { usageFailure } from "../../command/failure.ts";
+import { isHost, isLoopback } from "../../command/hosts.ts";
 import { serviceName } from "./kubernetes.ts";
 import type { Target } from "./options.ts";
 import type { ExportedFile, NetworkParts, NetworkProgram, PlacedProgram } from "./parts.ts";

@@ -6,7 +6,7 @@
  *  is one of `chaos --kernel`. KN4: there the port leaves the loss of packets to the kernel. */
 
 import type { WireMessage } from "../../chaos/trace/events.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network, NetworkHandlers } from "../../p2p/interface.ts";
 import type { NetworkOptions } from "../../p2p/options.ts";

@@ -1,6 +1,6 @@
 /** The workload `flood` of `testnet` and `testnet up`. It is planned like the workload of a module. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 
 export const FLOOD_NAME = "flood";
 const FLOOD_ACCOUNTS = 256;

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import process from "node:process";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { commandLineOf, PROJECT_ROOT, type RuntimeName } from "../../node/command/runtimes.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { commandLineOf, PROJECT_ROOT, type RuntimeName } from "../../command/runtimes.ts";
 import { applicationArguments } from "../../node/modules/application_option.ts";
 import { TOKEN_VARIABLE } from "../control/token.ts";
 import type { RpcClient } from "../monitor/rpc_client.ts";

@@ -1,6 +1,6 @@
 /** Lays out the testnet's help, which puts commands before options. */
 
-import { HELP_COLUMNS_MAX, type OptionTable, wrapText } from "../../node/command/options.ts";
+import { HELP_COLUMNS_MAX, type OptionTable, wrapText } from "../../command/options.ts";
 
 export type Row = readonly [term: string, about: string];
 

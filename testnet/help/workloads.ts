@@ -1,6 +1,6 @@
 /** `sealstone testnet workloads`: lists what the modules declare for `--workload` (TN41). */
 
-import { JSON_OPTION, readOptions } from "../../node/command/options.ts";
+import { JSON_OPTION, readOptions } from "../../command/options.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
 import { ALL, type NamedWorkload, type WorkloadKey, workloadsOf } from "../modules/workload_keys.ts";
 import { HELP_OPTIONS } from "../options/options.ts";

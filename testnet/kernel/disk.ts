@@ -6,7 +6,7 @@ import { chmodSync, createReadStream, mkdirSync, readFileSync, renameSync, rmSyn
 import { readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import { emptyDisk } from "../disk/small_disk.ts";
 import { runSlowTool, runTool } from "./tools.ts";

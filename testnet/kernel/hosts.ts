@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { FaultAction } from "../../chaos/scenario/manifest.ts";
-import type { CommandLine } from "../../node/command/runtimes.ts";
+import type { CommandLine } from "../../command/runtimes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
 import { loopbackHost } from "../network/loopback.ts";
 import type { Pair } from "../proxy/relay.ts";

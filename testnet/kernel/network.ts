@@ -3,7 +3,7 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CommandLine } from "../../node/command/runtimes.ts";
+import type { CommandLine } from "../../command/runtimes.ts";
 import type { Pair } from "../proxy/relay.ts";
 import { addressOf, HUB_ADDRESS, IS_IPV6, NODE_LINK, RESOLVERS } from "./addresses.ts";
 import { runTool, type Words } from "./tools.ts";

@@ -3,7 +3,7 @@
 import { accessSync, constants, existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { PROGRAMS, runTool, toolPath } from "./tools.ts";
 
 /** The arguments of `unshare`. When the first process in these namespaces ends, the kernel ends the others and frees all that they made. */

@@ -3,7 +3,7 @@
 import { execFile, execFileSync } from "node:child_process";
 import process from "node:process";
 import { promisify } from "node:util";
-import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 
 export type Words = readonly [program: string, ...args: string[]];
 

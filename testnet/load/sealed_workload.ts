@@ -2,8 +2,8 @@
 
 import { verifyKeyProof } from "../../client/key_proof.ts";
 import { createRpc } from "../../client/rpc.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
 import { Height } from "../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";

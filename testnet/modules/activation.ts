@@ -1,8 +1,8 @@
 /** `testnet --module NAME`: finds a declared module in the list, so that genesis activates it and the load draws its operations.
  *  `--parameters` sets the parameters of that module, or of the user's application. */
 
-import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
-import type { OptionValues } from "../../node/command/options.ts";
+import { CommandFailure, usageFailure } from "../../command/failure.ts";
+import type { OptionValues } from "../../command/options.ts";
 import { readJson } from "../../node/config/json_text.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";

@@ -11,9 +11,9 @@ import { createOperationDrawer } from "../../chaos/modules/random_operations.ts"
 import { slotsOf } from "../../chaos/modules/slots.ts";
 import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import { encodeTransaction } from "../../chaos/workload/transaction_bytes.ts";
+import { type CommandFailure, usageFailure } from "../../command/failure.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { type CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { assert } from "../../types/assert.ts";
 import { GAS_DEFAULT } from "../../types/fees/work.ts";
 import type { Genesis } from "../../types/genesis.ts";

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Check, type Counted, checkOf } from "../../chaos/verdict/verdict.ts";
 import { ClientError } from "../../client/modules/errors.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 
 /** What a check compares. Its name is such as `margin.conserved`. */
 export type Subject = Counted & { readonly name: string };

@@ -1,7 +1,7 @@
 /** TV7: `--module` and `--application` activate a module only in a new genesis, so a resumed network must have it already. */
 
 import { createRpc } from "../../client/rpc.ts";
-import { usageFailure } from "../../node/command/failure.ts";
+import { usageFailure } from "../../command/failure.ts";
 import { loadApplication } from "../../node/modules/application_file.ts";
 import { modulesRoute } from "../../types/rpc/module_routes.ts";
 import type { MonitorTarget } from "../monitor/monitor.ts";

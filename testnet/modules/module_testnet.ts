@@ -2,8 +2,9 @@
  *  TN19 The testnet imports no module. It receives the list as an argument, and a module's options decide whether its workload runs. */
 
 import type { Check } from "../../chaos/verdict/verdict.ts";
+import type { VenueWorkload } from "../../exchange/testnet/workload.ts";
+import type { VenueModuleEntry } from "../../exchange/venue_file/venue.ts";
 import type { NodeModuleEntry } from "../../node/modules/entry.ts";
-import type { VenueModuleEntry } from "../../node/venue_file/venue.ts";
 import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -16,7 +17,6 @@ import type { FundedAccount } from "../load/transactions.ts";
 import type { KeptNetwork } from "../network/directory.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
 import type { AcrossHooks } from "../scenarios/across.ts";
-import type { VenueWorkload } from "../venue/workload.ts";
 import type { WorkloadOptions } from "./workload_keys.ts";
 
 /** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its workload lazily. It may

@@ -1,7 +1,7 @@
 /** Stops and concludes the modules' workload. One that fails does not cost a long run the reports of the others. */
 
 import type { Check } from "../../chaos/verdict/verdict.ts";
-import { failureOf } from "../../node/command/failure.ts";
+import { failureOf } from "../../command/failure.ts";
 import { RunEnded } from "../run/pauses.ts";
 import { type NamedViolation, violationsOf } from "../verdict/failures.ts";
 import { isUnreadable, moduleCheckOf } from "./checks.ts";

@@ -1,7 +1,7 @@
 /** Plans the workload that `--workload` asks for.
  *  TN38 `--workload all` stands for the options of every module's workload, at rates that a small machine sustains for hours. */
 
-import { usageFailure } from "../../node/command/failure.ts";
+import { usageFailure } from "../../command/failure.ts";
 import { type ModulePlan, type PlannedNetwork, planModules, type TestnetModule } from "./module_testnet.ts";
 import { ALL, readWorkloads, withKeyNames } from "./workload_keys.ts";
 

@@ -1,8 +1,8 @@
 /** TN41 `--workload NAME:key=value,…` sets the options that the module NAME declares. An option's own name is a hidden flag, and is how
  *  the module's plan reads it and names it in messages. This file translates in both directions. */
 
-import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
-import type { OptionTable } from "../../node/command/options.ts";
+import { CommandFailure, usageFailure } from "../../command/failure.ts";
+import type { OptionTable } from "../../command/options.ts";
 import { meantHint } from "../../types/near.ts";
 import { FLOOD_WORKLOAD } from "../flood/options.ts";
 

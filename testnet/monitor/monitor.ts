@@ -1,7 +1,7 @@
 /** Polls all validators for their status and, less often, their final blocks. Tracks who is up, the final height, and whether all agree.
  *  It only reads. */
 
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { type BuiltCounts, createBuiltCounter } from "../builders/built_counter.ts";
 import { type AgreementCheck, createAgreementCheck } from "../verdict/observed_agreement.ts";
 import { createHistogramAccumulator, EMPTY_HISTOGRAM, type Histogram, percentile, subtractHistograms } from "./histogram.ts";

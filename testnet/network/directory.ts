@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { readJson } from "../../node/config/json_text.ts";
 import { decodeText, readBytesSync, readTextFileSync } from "../../node/config/text_file.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";

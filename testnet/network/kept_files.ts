@@ -7,7 +7,7 @@ import { keepRun, type RunFiles, SCENARIO_FILE } from "../../chaos/kept/kept_run
 import { shrinkCommand } from "../../chaos/modules/choice_options.ts";
 import type { Counterexample } from "../../chaos/modules/counterexample.ts";
 import type { Verdict } from "../../chaos/verdict/verdict.ts";
-import { EXIT_CODES } from "../../node/command/failure.ts";
+import { EXIT_CODES } from "../../command/failure.ts";
 import type { Parts, RunContext } from "../run/parts.ts";
 import { lacksBeginning, listAroundViolations } from "../trace/trace_files.ts";
 import type { RunDirectory } from "./directory.ts";

@@ -3,13 +3,13 @@
 
 import { join } from "node:path";
 import * as z from "zod";
+import { CommandFailure } from "../../command/failure.ts";
+import type { FinalityChoice } from "../../command/finality_option.ts";
+import type { Output } from "../../command/output.ts";
+import type { RevisionChoice } from "../../command/revision_option.ts";
 import { finalityOf } from "../../crypto/planned_finality.ts";
 import { revisionOf } from "../../crypto/planned_revision.ts";
 import { missingModulesOf } from "../../ledger/upgrades/known_modules.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
-import type { FinalityChoice } from "../../node/command/finality_option.ts";
-import type { Output } from "../../node/command/output.ts";
-import type { RevisionChoice } from "../../node/command/revision_option.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import { readLargeJsonFile } from "../../node/config/json_file.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";

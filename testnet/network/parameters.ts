@@ -1,6 +1,6 @@
 /** The chain parameters of a testnet, and how its funded accounts are divided among the kinds of traffic. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";

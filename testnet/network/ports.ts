@@ -2,7 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { loopbackHost } from "./loopback.ts";
 
 const PORT_MIN = 20_000;

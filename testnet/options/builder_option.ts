@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { usageFailure } from "../../node/command/failure.ts";
-import { integerOf } from "../../node/command/options.ts";
+import { usageFailure } from "../../command/failure.ts";
+import { integerOf } from "../../command/options.ts";
 
 export const BUILDERS_MAX = 16;
 

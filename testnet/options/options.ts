@@ -1,13 +1,13 @@
 /** Parses the command line of the testnet. Each error says what is allowed. */
 
 import { INCONCLUSIVE_OPTION, type InconclusiveChoice } from "../../chaos/verdict/verdict.ts";
+import { durationOf } from "../../command/duration.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../command/finality_option.ts";
+import { choiceOf, integerOf, type OptionValues, readOptions } from "../../command/options.ts";
+import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../command/revision_option.ts";
+import type { RuntimeChoice } from "../../command/runtimes.ts";
 import { BUILDER_OPTION } from "../../node/builder/file_option.ts";
-import { durationOf } from "../../node/command/duration.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
-import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
-import { choiceOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
-import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
-import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { clusterFolderOf, keptClustersIn } from "../clusters/directory.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";

@@ -1,8 +1,8 @@
 /** The options `--receipts` and `--no-receipts`, which `testnet` and `testnet up` share. X59: the state root may cover results. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
-import type { OptionValues } from "../../node/command/options.ts";
-import { type REVISION_OPTION, revisionChoiceOf } from "../../node/command/revision_option.ts";
+import { CommandFailure } from "../../command/failure.ts";
+import type { OptionValues } from "../../command/options.ts";
+import { type REVISION_OPTION, revisionChoiceOf } from "../../command/revision_option.ts";
 import { isApplicationFile } from "../../node/modules/application_option.ts";
 import type { PlannedNetwork } from "../modules/module_testnet.ts";
 

@@ -1,7 +1,7 @@
 /** TN46: the option `--regions` of `testnet`, `testnet up` and `chaos`, and the round trips between its regions. */
 
 import type { LatencyMatrix, Topology } from "../../chaos/scenario/manifest.ts";
-import { usageFailure } from "../../node/command/failure.ts";
+import { usageFailure } from "../../command/failure.ts";
 
 export type RegionsTopology = Extract<Topology, { readonly type: "regions" }>;
 

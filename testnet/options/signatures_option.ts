@@ -1,7 +1,7 @@
 /** The option `--signatures`, which `testnet`, `testnet up` and `testnet export` share. SP11: it sets the key of that name in every
  *  validator's configuration. */
 
-import { choiceOf, type OptionValues } from "../../node/command/options.ts";
+import { choiceOf, type OptionValues } from "../../command/options.ts";
 import type { NodeConfig } from "../../node/config/config.ts";
 
 export interface SignaturesChoice {

@@ -4,10 +4,10 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { isQuorumOf } from "../../chaos/checks/quorum.ts";
-import { CommandFailure, EXIT_CODES } from "../../node/command/failure.ts";
-import type { FinalityChoice } from "../../node/command/finality_option.ts";
-import type { RevisionChoice } from "../../node/command/revision_option.ts";
-import { PROJECT_ROOT, type RuntimeName, runtimeOf } from "../../node/command/runtimes.ts";
+import { CommandFailure, EXIT_CODES } from "../../command/failure.ts";
+import type { FinalityChoice } from "../../command/finality_option.ts";
+import type { RevisionChoice } from "../../command/revision_option.ts";
+import { PROJECT_ROOT, type RuntimeName, runtimeOf } from "../../command/runtimes.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";

@@ -1,7 +1,7 @@
 /** The command line, input and log of each process of a cluster. */
 
 import { join } from "node:path";
-import { commandLineOf, type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
+import { commandLineOf, type RuntimeChoice, runtimeOf } from "../../command/runtimes.ts";
 import { applicationArguments } from "../../node/modules/application_option.ts";
 import { onSmallDisk } from "../disk/small_disk.ts";
 import type { Hosts } from "../kernel/hosts.ts";

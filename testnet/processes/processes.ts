@@ -8,8 +8,8 @@ import { closeSync, openSync } from "node:fs";
 import { open } from "node:fs/promises";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { CommandFailure, EXIT_CODES, type FailureCode, systemCodeOf } from "../../node/command/failure.ts";
-import type { CommandLine, RuntimeName } from "../../node/command/runtimes.ts";
+import { CommandFailure, EXIT_CODES, type FailureCode, systemCodeOf } from "../../command/failure.ts";
+import type { CommandLine, RuntimeName } from "../../command/runtimes.ts";
 import { readableLine, readableWithStack } from "../control/log_lines.ts";
 import { afterRunning } from "./running_time.ts";
 

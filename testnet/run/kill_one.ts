@@ -1,7 +1,7 @@
 /** TN5 `--kill-one` kills a validator a third into the run and restarts it at two thirds. The others must keep finalizing, and the
  *  validator must catch up by itself. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { describeWaiting, type Monitor } from "../monitor/monitor.ts";
 import type { Cluster } from "../processes/cluster.ts";
 

@@ -2,8 +2,8 @@
 
 import type { Counterexample } from "../../chaos/modules/counterexample.ts";
 import type { TallySummary } from "../../chaos/modules/tally.ts";
-import type { CommandFailure } from "../../node/command/failure.ts";
-import type { Output } from "../../node/command/output.ts";
+import type { CommandFailure } from "../../command/failure.ts";
+import type { Output } from "../../command/output.ts";
 import type { BuildersContext, BuildersRun } from "../builders/builders_run.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import type { Dashboard } from "../dashboard/server.ts";

@@ -2,7 +2,7 @@
 
 import { dirname, join, relative } from "node:path";
 import process from "node:process";
-import type { Output } from "../../node/command/output.ts";
+import type { Output } from "../../command/output.ts";
 import { describeWorkload } from "../modules/workload.ts";
 import type { RunDirectory } from "../network/directory.ts";
 import type { NetworkFiles } from "../network/network_files.ts";

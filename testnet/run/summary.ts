@@ -3,7 +3,7 @@
 import { describeTally, type TallySummary } from "../../chaos/modules/tally.ts";
 import { describeVerdict } from "../../chaos/verdict/describe.ts";
 import { gapsOf, type Verdict } from "../../chaos/verdict/verdict.ts";
-import { EXIT_CODES, type FailureCode } from "../../node/command/failure.ts";
+import { EXIT_CODES, type FailureCode } from "../../command/failure.ts";
 import type { FinalityMode } from "../../types/modules/fast_finality.ts";
 import type { BundleCounters } from "../builders/builders.ts";
 import type { TransactionSource } from "../load/transactions.ts";

@@ -1,7 +1,7 @@
 /** Watches a running cluster: prints the live line and checks agreement and progress. Ends the run if validators disagree or stall. */
 
-import { CommandFailure, failureOf } from "../../node/command/failure.ts";
-import type { Output } from "../../node/command/output.ts";
+import { CommandFailure, failureOf } from "../../command/failure.ts";
+import type { Output } from "../../command/output.ts";
 import type { LoadCounters } from "../load/load.ts";
 import { type ClusterSample, describeWaiting, type Monitor } from "../monitor/monitor.ts";
 import type { Cluster } from "../processes/cluster.ts";

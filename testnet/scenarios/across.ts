@@ -4,9 +4,9 @@
 import type { Violation } from "../../chaos/checks/checker.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import type { Check } from "../../chaos/verdict/verdict.ts";
-import { messageOf } from "../../node/command/failure.ts";
-import type { Output } from "../../node/command/output.ts";
-import type { RuntimeChoice } from "../../node/command/runtimes.ts";
+import { messageOf } from "../../command/failure.ts";
+import type { Output } from "../../command/output.ts";
+import type { RuntimeChoice } from "../../command/runtimes.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { isLateRead, moduleCheckOf } from "../modules/checks.ts";
 import type { NetworkFiles } from "../network/network_files.ts";

@@ -1,6 +1,6 @@
 /** CF18 Prints what goes wrong in a run on real processes as soon as it is seen, with its time. */
 
-import type { Output } from "../../node/command/output.ts";
+import type { Output } from "../../command/output.ts";
 import type { Finding } from "../control/conclusion.ts";
 
 export interface Announcer {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { NO_EFFECT } from "../../chaos/verdict/effects.ts";
 import type { FaultEffects } from "../../chaos/verdict/verdict.ts";
-import { messageOf } from "../../node/command/failure.ts";
+import { messageOf } from "../../command/failure.ts";
 import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts";
 import type { LiveCommand } from "../control/commands.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";

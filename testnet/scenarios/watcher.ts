@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { Recovery } from "../../chaos/report/summary/recovery.ts";
-import type { Output } from "../../node/command/output.ts";
+import type { Output } from "../../command/output.ts";
 import type { Finding } from "../control/conclusion.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";

@@ -3,7 +3,7 @@
 
 import { CONNECTION_FAULTS } from "../../chaos/faults/traits.ts";
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
-import { usageFailure } from "../../node/command/failure.ts";
+import { usageFailure } from "../../command/failure.ts";
 import { assert } from "../../types/assert.ts";
 import type { ConnectionCommand, LiveCommand } from "../control/commands.ts";
 import { faultNameOf } from "../control/fault_commands.ts";

@@ -5,7 +5,7 @@ import { existsSync, rmSync } from "node:fs";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { inspect } from "node:util";
-import { reportFailure } from "../../node/command/failure.ts";
+import { reportFailure } from "../../command/failure.ts";
 import { readJournal } from "../../node/signer/journal.ts";
 import { runSigner } from "../../node/signer/process.ts";
 import { recordDirectoryOf } from "../../node/signer/record.ts";

@@ -1,7 +1,7 @@
 /** TN43: the processes and folders of validators with signers. Validator 0 has node a in `v0`, node b in `v0b`, and its signer in `s0`. */
 
 import { join } from "node:path";
-import { commandLineOf, type RuntimeName } from "../../node/command/runtimes.ts";
+import { commandLineOf, type RuntimeName } from "../../command/runtimes.ts";
 import type { ProcessPlan } from "../processes/processes.ts";
 import type { SignersPlan } from "./options.ts";
 

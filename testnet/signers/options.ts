@@ -1,7 +1,7 @@
 /** The options `--signers` and `--standby` of `testnet up` (TN43). */
 
-import { usageFailure } from "../../node/command/failure.ts";
-import type { OptionValues } from "../../node/command/options.ts";
+import { usageFailure } from "../../command/failure.ts";
+import type { OptionValues } from "../../command/options.ts";
 
 export interface SignersPlan {
   /** Whether each of those validators has a second node. */

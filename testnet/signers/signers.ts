@@ -3,7 +3,7 @@
 
 import { mkdirSync } from "node:fs";
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
-import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
+import { type RuntimeChoice, runtimeOf } from "../../command/runtimes.ts";
 import type { RpcClient } from "../monitor/rpc_client.ts";
 import { fetchStatus } from "../monitor/rpc_shapes.ts";
 import type { Cluster, MoreProcesses } from "../processes/cluster.ts";

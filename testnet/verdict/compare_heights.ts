@@ -1,6 +1,6 @@
 /** TN6: at the end of a run, every validator that is up must show every final height. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { describeWaiting, type Monitor } from "../monitor/monitor.ts";
 import type { Cluster } from "../processes/cluster.ts";
 import { requireAgreement } from "./observed_agreement.ts";

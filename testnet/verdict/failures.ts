@@ -1,7 +1,7 @@
 /** TV1 A failure that ends a run violates one of its checks, unless the command line or the machine is at fault. */
 
 import type { ViolationKind } from "../../chaos/verdict/verdict.ts";
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import { ProcessEnded } from "../processes/processes.ts";
 
 export class CheckFailure extends CommandFailure {

@@ -1,7 +1,7 @@
 /** TV3 A validator works again when another one has a new vote of it, and a new block of it is final. Equal heights and roots do not show
  *  that. The limits count blocks as well as time, so that a slow machine causes no violation. */
 
-import { CommandFailure } from "../../node/command/failure.ts";
+import { CommandFailure } from "../../command/failure.ts";
 import type { MonitorTarget } from "../monitor/monitor.ts";
 import type { RpcClient } from "../monitor/rpc_client.ts";
 import { fetchProposers, fetchStatus, fetchVoters } from "../monitor/rpc_shapes.ts";

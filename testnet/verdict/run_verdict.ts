@@ -9,7 +9,7 @@ import {
   verdictOf,
   withViolations,
 } from "../../chaos/verdict/verdict.ts";
-import { type CommandFailure, EXIT_CODES, type FailureCode } from "../../node/command/failure.ts";
+import { type CommandFailure, EXIT_CODES, type FailureCode } from "../../command/failure.ts";
 import type { LoadCounters } from "../load/load.ts";
 import type { Monitor } from "../monitor/monitor.ts";
 import type { TestnetOptions } from "../options/options.ts";

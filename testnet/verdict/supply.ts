@@ -3,6 +3,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Check } from "../../chaos/verdict/verdict.ts";
+import { messageOf } from "../../command/failure.ts";
 import {
   type AccountRecord,
   accountProofCodec,
@@ -10,7 +11,6 @@ import {
   decodeAccountRecord,
   type ProvenRecord,
 } from "../../ledger/proofs/account_proof.ts";
-import { messageOf } from "../../node/command/failure.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { checkBooks, Unreadable } from "../modules/checks.ts";

@@ -2,8 +2,8 @@
  *  commands that test load this, and never a validator. */
 
 import { pathToFileURL } from "node:url";
+import { CommandFailure } from "../../../command/failure.ts";
 import type { DefinedChaos } from "../../../ledger/modules/chaos_definition.ts";
-import { CommandFailure } from "../../../node/command/failure.ts";
 import type { LoadedApplication } from "../../../node/modules/application_file.ts";
 import { allObserved, observed } from "../../../node/modules/observed_handlers.ts";
 import { describeLoadError, importFile, isFile } from "../../../node/modules/user_file.ts";

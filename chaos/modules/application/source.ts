@@ -1,8 +1,8 @@
 /** DM11 The next operation of an application on one chain: one of its own workload, or a drawn one (DM9). The search, the clients of a
  *  scenario and a testnet's load all use it. */
 
+import { CommandFailure } from "../../../command/failure.ts";
 import type { Random, WorkloadOperation } from "../../../ledger/modules/chaos_definition.ts";
-import { CommandFailure } from "../../../node/command/failure.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Layout, ModuleApi } from "../../../types/modules/declaration.ts";

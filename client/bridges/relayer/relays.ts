@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../../modules/bridges/client/relayer/relays.ts";
+/** A released path. */ export * from "../../../exchange/modules/bridges/client/relayer/relays.ts";

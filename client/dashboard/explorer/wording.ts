@@ -1,9 +1,9 @@
 /** Describes operations for people. Each has two wordings: a noun phrase that claims nothing, and a sentence in the past tense. Only
  *  `linesOf` chooses between them, and it takes the sentence only for the result code 0. */
 
+import { marketWordingOf } from "../../../exchange/client/dashboard/explorer/market_wording.ts";
 import type { Units } from "../units.ts";
 import { shortHash, type Wording } from "../words.ts";
-import { marketWordingOf } from "./market_wording.ts";
 import { isCause, reasonOf } from "./reasons.ts";
 import type { Details, Operation } from "./responses.ts";
 

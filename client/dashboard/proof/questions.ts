@@ -1,9 +1,9 @@
 /** The messages between the page and the worker that checks proofs. */
 
+import type { MarketProofFlaw } from "../../../exchange/client/market_proof.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { AccountId, ChainId, Height, TransactionHash } from "../../../types/ids.ts";
 import type { LightFlaw, ProvenOutcome } from "../../light_client.ts";
-import type { MarketProofFlaw } from "../../market_proof.ts";
 import type { Checkpoint } from "../../validator_sets.ts";
 
 export type Question =

@@ -1,6 +1,6 @@
 /** The subcommands of `sealstone builder` that change its registration. Their code loads only when one of them runs. */
 
-import type { ModuleCommands, Subcommand } from "../../../node/cli/commands.ts";
+import type { ModuleCommands, Subcommand } from "../../../command/sdk/commands.ts";
 import type { BuilderCommand } from "./operation.ts";
 
 const run =

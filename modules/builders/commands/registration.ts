@@ -1,12 +1,12 @@
 /** `sealstone builder register | unbond | withdraw`: signs the operation with the builder's key, submits it, and waits until it is executed. */
 
 import { createRpc } from "../../../client/rpc.ts";
+import { reportFailure, usageFailure } from "../../../command/failure.ts";
+import { readOptions, required } from "../../../command/options.ts";
+import { chooseFormat, printResult } from "../../../command/result.ts";
+import { accountOfKeys } from "../../../command/sdk/account.ts";
+import { baseUrlOf, nameOf, REQUEST_DEADLINE_MS } from "../../../command/sdk/node_option.ts";
 import { type BuilderNodeConfig, REGISTRATION_OPTIONS, readBuilderConfig } from "../../../node/builder/command_line.ts";
-import { accountOfKeys } from "../../../node/cli/account.ts";
-import { baseUrlOf, nameOf, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
-import { reportFailure, usageFailure } from "../../../node/command/failure.ts";
-import { readOptions, required } from "../../../node/command/options.ts";
-import { chooseFormat, printResult } from "../../../node/command/result.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { builderAccountOf } from "../../../node/config/identity.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";

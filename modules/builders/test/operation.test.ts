@@ -5,7 +5,7 @@ import t from "tap";
 import type { AccountStatus, NodeStatus } from "../../../client/answers.ts";
 import { type Account, accountFromSeed } from "../../../client/keys.ts";
 import { createRpc, type Rpc } from "../../../client/rpc.ts";
-import { CommandFailure, EXIT_CODES } from "../../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES } from "../../../command/failure.ts";
 import { createFakeNode, FEE_ASSET } from "../../../test/client/fake_node.ts";
 import type { Builder } from "../../../types/blocks/builder.ts";
 import type { AccountId } from "../../../types/ids.ts";

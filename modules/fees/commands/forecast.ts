@@ -1,10 +1,10 @@
 /** `sealstone fees forecast`: a node's forecast of load, or how the forecast would have done on a recorded series (FE12). */
 
 import type { Command } from "commander";
-import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
-import { usageFailure } from "../../../node/command/failure.ts";
-import { integerOf } from "../../../node/command/options.ts";
-import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { usageFailure } from "../../../command/failure.ts";
+import { integerOf } from "../../../command/options.ts";
+import { formatTable, type JsonChoice, printResult } from "../../../command/result.ts";
+import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../command/sdk/client.ts";
 import { FORECAST_SERIES, WINDOW_STEPS } from "../../../types/fees/forecast.ts";
 import { accuracyOnSeries, describeAccuracy } from "../forecast/accuracy.ts";
 import { GATE_STEPS } from "../forecast/forecaster.ts";

@@ -1,8 +1,8 @@
 /** The command of congestion fees, and their parameters in a plan. */
 
-import type { ModuleCommands } from "../../../node/cli/commands.ts";
-import { answered, rpcOf } from "../../../node/cli/node_option.ts";
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { HELP_GROUPS } from "../../../command/help_groups.ts";
+import type { ModuleCommands } from "../../../command/sdk/commands.ts";
+import { answered, rpcOf } from "../../../command/sdk/node_option.ts";
 import { parametersFrom } from "../parameters.ts";
 import { addForecast, FORECAST_EXAMPLES } from "./forecast.ts";
 import { planForm } from "./plan_form.ts";

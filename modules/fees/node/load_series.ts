@@ -1,11 +1,11 @@
 /** FE12: reads a series of load from a CSV file. Each row is one step, and its load is the sum of its columns. */
 
-import { messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
+import { messageOf, systemCodeOf, usageFailure } from "../../../command/failure.ts";
+import { decodePriceFile } from "../../../exchange/modules/oracles/node/price_file.ts";
+import type { PricePoint } from "../../../exchange/modules/oracles/prices/price_table.ts";
 import { tableBytesMax } from "../../../node/config/text_file.ts";
 import { readWithinSync } from "../../../storage/files/read_within.ts";
 import { LARGE_FILE_BYTES_MAX } from "../../../types/file_limits.ts";
-import { decodePriceFile } from "../../oracles/node/price_file.ts";
-import type { PricePoint } from "../../oracles/prices/price_table.ts";
 
 export interface LoadSeries {
   readonly columns: readonly string[];

@@ -5,13 +5,13 @@
 import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
 import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import { readTransaction } from "../../../chaos/workload/transaction_bytes.ts";
+import type { MarketsReader } from "../../../exchange/types/markets/markets.ts";
 import type { TariffReading } from "../../../ledger/fees/tariff.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction, TransactionReceipt } from "../../../types/application.ts";
 import { gasOfOperations, weightsOf } from "../../../types/fees/gas.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../../../types/fees/prices.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { decodeContent } from "../../../types/sealing/envelope.ts";
 import { TRANSACTION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";

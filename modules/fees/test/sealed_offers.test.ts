@@ -5,12 +5,12 @@ import { envelopeOf } from "../../../client/follow.ts";
 import { cancelOrder, createClient, createLightClient, createRpc, createTrader, placeOrder } from "../../../client/index.ts";
 import { createFloorCache } from "../../../client/sealing_terms.ts";
 import { createSender } from "../../../client/sender.ts";
-import { libraryErrorOf } from "../../../integrations/ccxt/errors.ts";
+import { libraryErrorOf } from "../../../exchange/integrations/ccxt/errors.ts";
+import { failureOfTrade } from "../../../exchange/modules/markets/commands/raw_text.ts";
 import { until } from "../../../test/released/local_nodes.ts";
 import { startShopChain } from "../../../test/support/shop_chain.ts";
 import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 import { sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";
-import { failureOfTrade } from "../../markets/commands/raw_text.ts";
 import { planned } from "./fee_fixture.ts";
 
 t.setTimeout(240_000);

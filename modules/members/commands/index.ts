@@ -1,6 +1,6 @@
 /** The subcommands of `sealstone validator` that change the validator set. Their code loads only when one of them runs. */
 
-import type { ModuleCommands, Subcommand } from "../../../node/cli/commands.ts";
+import type { ModuleCommands, Subcommand } from "../../../command/sdk/commands.ts";
 import { membersSchema } from "../../../node/config/genesis_file.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { encodePlanned } from "../state/member_plan.ts";

@@ -5,14 +5,7 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import type { Account } from "../../../client/index.ts";
-import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
-import { hashTransaction } from "../../../crypto/hashes.ts";
-import type { ValidatorKeys } from "../../../crypto/key_file.ts";
-import { accountOfKeys, nextEnvelope, readAccount } from "../../../node/cli/account.ts";
-import { advisedOffer, risingOffers } from "../../../node/cli/fee_offer.ts";
-import { answered, baseUrlOf, nameOf, requestJson, rpcOf } from "../../../node/cli/node_option.ts";
-import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../node/cli/outcome.ts";
-import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../../../command/failure.ts";
 import {
   asksForHelp,
   helpOf,
@@ -21,8 +14,15 @@ import {
   readOptionsAndWords,
   required,
   TEXT_OPTION,
-} from "../../../node/command/options.ts";
-import { chooseFormat, type JsonChoice, printResult } from "../../../node/command/result.ts";
+} from "../../../command/options.ts";
+import { chooseFormat, type JsonChoice, printResult } from "../../../command/result.ts";
+import { accountOfKeys, nextEnvelope, readAccount } from "../../../command/sdk/account.ts";
+import { advisedOffer, risingOffers } from "../../../command/sdk/fee_offer.ts";
+import { answered, baseUrlOf, nameOf, requestJson, rpcOf } from "../../../command/sdk/node_option.ts";
+import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../command/sdk/outcome.ts";
+import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { hashTransaction } from "../../../crypto/hashes.ts";
+import type { ValidatorKeys } from "../../../crypto/key_file.ts";
 import { type NodeConfig, PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";

@@ -1,6 +1,6 @@
 /** The response of `GET /v1/members` for people. */
 
-import { formatTable } from "../../../node/command/result.ts";
+import { formatTable } from "../../../command/result.ts";
 import { membersRoute } from "../../../types/members/routes.ts";
 import { type Infer, select } from "../../../types/schema/index.ts";
 

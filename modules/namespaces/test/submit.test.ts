@@ -4,9 +4,9 @@
 import { setTimeout as wait } from "node:timers/promises";
 import t from "tap";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
+import { createPace } from "../../../replicate/pace.ts";
 import { until } from "../../../test/released/local_nodes.ts";
-import { createPace } from "../client/replicate/pace.ts";
-import { isSubmission, listMachine, runBlock, startChain } from "./replicas.ts";
+import { isSubmission, listMachine, runBlock, startChain } from "../../../test/replicate/replicas.ts";
 
 t.setTimeout(600_000);
 

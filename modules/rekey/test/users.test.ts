@@ -3,14 +3,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { checkLogin } from "../../../client/dashboard/customers/secrets.ts";
 import { createGateway } from "../../../client/gateway.ts";
 import { accountFromSeed, closeAccount, createClient, generateSeed, markets, rekey, serve, setAgent } from "../../../client/index.ts";
 import { checkIsAccount } from "../../../client/rekey/deposits.ts";
-import { startSiteChain } from "../../../test/client/dashboard/site_chain.ts";
+import { checkLogin } from "../../../exchange/client/dashboard/customers/secrets.ts";
+import { protecting } from "../../../exchange/modules/guards/test/guards_fixture.ts";
+import { startSiteChain } from "../../../exchange/test/client/dashboard/site_chain.ts";
 import { until } from "../../../test/released/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
-import { protecting } from "../../guards/test/guards_fixture.ts";
 
 t.setTimeout(400_000);
 

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
-import { messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
+import { messageOf, systemCodeOf, usageFailure } from "../../../command/failure.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
 import { FILE_BYTES_MAX } from "../../../types/file_limits.ts";
 import { type ProvenLeaf, provenLeafFields } from "../../../types/rent/leaf.ts";

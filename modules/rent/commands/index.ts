@@ -1,7 +1,7 @@
 /** The commands of rent and cold storage. */
 
-import type { ModuleCommands } from "../../../node/cli/commands.ts";
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { HELP_GROUPS } from "../../../command/help_groups.ts";
+import type { ModuleCommands } from "../../../command/sdk/commands.ts";
 import { requireRange, smallFeeAmount } from "../../../node/config/plan_values.ts";
 import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
 import { addKeep } from "./keep.ts";

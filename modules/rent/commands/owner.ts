@@ -5,10 +5,10 @@ import process from "node:process";
 import type { Command } from "commander";
 import { rent } from "../../../client/rent/index.ts";
 import type { ColdAmount } from "../../../client/rent/revival.ts";
-import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
-import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
-import { usageFailure } from "../../../node/command/failure.ts";
-import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { usageFailure } from "../../../command/failure.ts";
+import { formatTable, type JsonChoice, printResult } from "../../../command/result.ts";
+import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../command/sdk/client.ts";
+import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../../command/sdk/testnet_account.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { proofsText, readProofs, writeProofs } from "./files.ts";
 

@@ -3,6 +3,7 @@
  *  an owner's hot and cold money must equal that. It leaves out an id's fee account once the id has sent, since that pays fees, rent and
  *  deposits, and all accounts of an id that takes part in other operations. */
 
+import { eventsOf } from "../../../exchange/modules/settlement/sim/test_oracle.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -10,7 +11,6 @@ import { isLongKind, operationRunsOf } from "../../../types/modules/long_operati
 import { ACCOUNT_KEY, type AccountKey, COLD_ACCOUNT, type ProvenLeaf } from "../../../types/rent/leaf.ts";
 import { decodeContent } from "../../../types/sealing/envelope.ts";
 import { OPERATION_KINDS, type Operation, signedTransactionCodec } from "../../../types/transactions/transaction.ts";
-import { eventsOf } from "../../settlement/sim/test_oracle.ts";
 import { rent } from "../api.ts";
 import { ask, leavesOf } from "./slots.ts";
 

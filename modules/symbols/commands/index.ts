@@ -2,12 +2,12 @@
 
 import * as z from "zod";
 import { type AssetInfo, type Catalog, markets } from "../../../client/index.ts";
-import { integer, required } from "../../../node/cli/command_input.ts";
-import { commandsOf } from "../../../node/cli/command_table.ts";
-import type { ModuleCommands } from "../../../node/cli/commands.ts";
-import { readCatalog } from "../../../node/cli/trading.ts";
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
-import { formatTable } from "../../../node/command/result.ts";
+import { HELP_GROUPS } from "../../../command/help_groups.ts";
+import { formatTable } from "../../../command/result.ts";
+import { integer, required } from "../../../command/sdk/command_input.ts";
+import { commandsOf } from "../../../command/sdk/command_table.ts";
+import type { ModuleCommands } from "../../../command/sdk/commands.ts";
+import { readCatalog } from "../../../exchange/command/sdk/trading.ts";
 import { strict } from "../../../node/config/named_modules.ts";
 import { listField, type PlanForm, whole } from "../../../node/config/plan_values.ts";
 import { formatSymbolList, isSymbol, parseSymbolList, SYMBOL_RULE, skeletonOf } from "../../../types/assets/symbols.ts";

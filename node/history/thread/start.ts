@@ -1,6 +1,6 @@
 /** Starts the history thread, and gives the ledger's thread its keepers as if they were its own (HK1). HK2: it waits at a full queue. */
 
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure } from "../../../command/failure.ts";
 import { type Port, transferOf } from "../../threads/port.ts";
 import type { Threads } from "../../threads/threads.ts";
 import type { HistoryThread, Keeper, Kept, LedgerReads } from "../keeper.ts";

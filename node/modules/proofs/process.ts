@@ -2,8 +2,8 @@
 
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { messageOf } from "../../../command/failure.ts";
 import { fromHex } from "../../../types/bytes.ts";
-import { messageOf } from "../../command/failure.ts";
 import { type ProofVerifierFile, VERDICT_LINES } from "./protocol.ts";
 
 // A terminal sends Ctrl-C to the whole group, and the node must not take that for a crash while it stops.

@@ -3,11 +3,11 @@
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
+import { CommandFailure, messageOf } from "../../../command/failure.ts";
+import { OWN_RUNTIME, scriptArgs } from "../../../command/runtimes.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
-import { CommandFailure, messageOf } from "../../command/failure.ts";
-import { OWN_RUNTIME, scriptArgs } from "../../command/runtimes.ts";
 import { FAILED, JOBS_IN_FLIGHT_MAX, SHARED, type SupervisorOptions } from "./protocol.ts";
 
 const RESULTS_MAX = 4 * JOBS_IN_FLIGHT_MAX;

@@ -4,7 +4,7 @@
 import type { IncomingMessage } from "node:http";
 import { isIPv4, isIPv6 } from "node:net";
 import process from "node:process";
-import { isLoopback } from "../../command/hosts.ts";
+import { isLoopback } from "../../../command/hosts.ts";
 
 export const HOST_NAMES_VARIABLE = "SEALSTONE_HOST_NAMES";
 

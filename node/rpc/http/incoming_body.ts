@@ -1,6 +1,7 @@
 /** Reads the bodies of requests for every HTTP listener of this thread, within one bound on their memory (Z11). */
 
 import type { IncomingMessage } from "node:http";
+import { OWN_RUNTIME } from "../../../command/paths.ts";
 import { addressOfHost } from "../../../types/collections/address_shares.ts";
 import {
   type BodyFailure,
@@ -8,7 +9,6 @@ import {
   UNFINISHED_BYTES_MAX,
   UnfinishedBodies,
 } from "../../../types/collections/unfinished_bodies.ts";
-import { OWN_RUNTIME } from "../../command/paths.ts";
 
 export const unfinishedBodies = new UnfinishedBodies(UNFINISHED_BYTES_MAX);
 

@@ -6,12 +6,12 @@ import { type Http2Bindings, type HttpBindings, serve } from "@hono/node-server"
 import { Hono } from "hono";
 import { cors } from "hono/cors";
 import { WebSocketServer } from "ws";
+import { keepAccepting } from "../../../command/accepting.ts";
+import { CommandFailure, messageOf, systemCodeOf } from "../../../command/failure.ts";
 import { GUARDED_OPTIONS, GuardedSocket } from "../../../p2p/transport/guarded_socket.ts";
 import { FEED_PATH } from "../../../types/feed/messages.ts";
 import { LINK_MESSAGE_BYTES_MAX, orderLinkRoute } from "../../../types/rpc/order_link.ts";
 import { PROGRESS_HEADERS } from "../../../types/rpc/progress.ts";
-import { keepAccepting } from "../../command/accepting.ts";
-import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { allowSharedCaching } from "../../feed/routes.ts";
 import { limitConnections } from "./connections.ts";
 import { failureResponse, type RpcFailure } from "./errors.ts";

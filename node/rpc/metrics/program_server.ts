@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Registry } from "prom-client";
-import { keepAccepting } from "../../command/accepting.ts";
-import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { keepAccepting } from "../../../command/accepting.ts";
+import { CommandFailure, messageOf } from "../../../command/failure.ts";
 import { whyForeignHost } from "../http/host_check.ts";
 import { type MetricKinds, metricKindsOf } from "./metric_kinds.ts";
 

@@ -3,11 +3,11 @@
 
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { messageOf } from "../../../command/failure.ts";
 import { dropReasonOf } from "../../../ledger/upgrades/drop_reason.ts";
 import { FILE_BYTES_MAX } from "../../../types/file_limits.ts";
 import type { ModuleFailure } from "../../../types/modules/event.ts";
 import { t } from "../../../types/schema/index.ts";
-import { messageOf } from "../../command/failure.ts";
 import { readTextFileSync } from "../../config/text_file.ts";
 import type { ServiceContext } from "../../modules/service.ts";
 

@@ -1,7 +1,7 @@
 /** SP24: the figures of the benchmark `floor`. */
 
+import type { StepResult } from "../../../exchange/scripts/bench/orders/steps.ts";
 import { medianOf } from "../harness.ts";
-import type { StepResult } from "../orders/steps.ts";
 import { type Figure, figure } from "../report.ts";
 
 export type Sample = Pick<StepResult, "viewMs" | "medianMs">;

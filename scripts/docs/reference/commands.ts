@@ -1,6 +1,6 @@
 /** The page of commands: each help text, with its lists of options as tables. */
 
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { HELP_GROUPS } from "../../../command/help_groups.ts";
 import type { HelpText } from "../help_texts.ts";
 import { code, fenced, pageOf, prose, type Row, requireDescriptions, sentence, sharedRowsOf, table, tableWithShared } from "./markdown.ts";
 

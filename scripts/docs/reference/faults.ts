@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ownOptionsOf } from "../../../chaos/faults/fields.ts";
 import { type AnyFault, FAULTS } from "../../../chaos/faults/index.ts";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { SIMULATED_FAULTS } from "../../../simulator/cluster/fault_table.ts";
 import { FAULT_COMMANDS, type FaultCommandName } from "../../../testnet/control/fault_commands.ts";
 import { fieldsOf } from "../../../testnet/control/fault_words.ts";

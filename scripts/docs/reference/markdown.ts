@@ -1,6 +1,6 @@
 /** What the generated pages share: their heading, tables, and prose that ends at 100 columns. */
 
-import { CommandFailure } from "../../../node/command/failure.ts";
+import { CommandFailure } from "../../../command/failure.ts";
 
 const COLUMNS = 100;
 

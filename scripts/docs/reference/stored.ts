@@ -2,7 +2,7 @@
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 
 /** The text of each page, by its path in the project. */
 export type Reference = ReadonlyMap<string, string>;

@@ -6,9 +6,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, watchFile, wr
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { CommandFailure } from "../../../node/command/failure.ts";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
-import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../../node/command/run.ts";
+import { CommandFailure } from "../../../command/failure.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../../command/run.ts";
 import { findNpm } from "../../gate/npm.ts";
 import { manualPages } from "../blocks.ts";
 import { readManifest } from "../project.ts";

@@ -1,7 +1,7 @@
 /** The scenario `consistency` on real validators. Its clients run in this process, so a planted bug reaches their SDK. */
 
 import t from "tap";
-import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { readCases } from "../../../scripts/chaos/cases.ts";
 import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { runCase } from "../../../scripts/chaos/run_case.ts";

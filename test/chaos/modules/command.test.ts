@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../command/runtimes.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { runProcess } from "../../../scripts/gate/processes.ts";

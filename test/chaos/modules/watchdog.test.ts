@@ -7,7 +7,7 @@ import t from "tap";
 import { loadChoice, withChosen } from "../../../chaos/modules/choice.ts";
 import { WATCHDOG } from "../../../chaos/modules/watchdog.ts";
 import { scenario } from "../../../chaos/scenario/build.ts";
-import { OWN_RUNTIME, scriptArgs } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, scriptArgs } from "../../../command/runtimes.ts";
 import { runScenario as runOnProcesses } from "../../../scripts/entries/testnet.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { writeApplication } from "./applications.ts";

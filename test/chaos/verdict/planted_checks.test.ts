@@ -5,7 +5,7 @@ import process from "node:process";
 import { promisify } from "node:util";
 import t from "tap";
 import { INVARIANTS } from "../../../chaos/checks/checker.ts";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 
 /** A bug, a scenario, and the checks that must then be violated. */
 const CASES = [

@@ -3,10 +3,10 @@
 
 import process from "node:process";
 import t from "tap";
-import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME } from "../../../command/runtimes.ts";
+import { checkAttention } from "../../../exchange/test/client/dashboard/attention_journey.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { executable, hasNoBrowser } from "../../testnet/example_page.ts";
-import { checkAttention } from "./attention_journey.ts";
 import { NAME, nodeAfter, SINCE_START } from "./still_node.ts";
 
 t.setTimeout(240_000);

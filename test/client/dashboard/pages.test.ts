@@ -1,10 +1,10 @@
 /** Every page of the dashboard with a testnet's data, on a phone and on a desktop. */
 
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { globSync } from "node:fs";
+import { basename, dirname } from "node:path";
 import type { Page } from "playwright-core";
 import t, { type Test } from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../scripts/docs/open_page.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
@@ -56,9 +56,7 @@ const ELSEWHERE = ["blobs", "custody", "hidden", "validity"];
 const skip = OWN_RUNTIME === "deno" ? "the browser is the same for both runtimes" : hasNoBrowser;
 
 t.test("the panel of every module is visited", async (t) => {
-  const folder = join(PROJECT_ROOT, "modules");
-  const modules = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  const withPanel = modules.map(({ name }) => name).filter((name) => readdirSync(join(folder, name)).includes("panel"));
+  const withPanel = globSync("{,exchange/}modules/*/panel", { cwd: PROJECT_ROOT }).map((path) => basename(dirname(path)));
   t.same([...Object.keys({ ...ON_ONE_CHAIN, ...ON_TWO_CHAINS }), ...ELSEWHERE].sort(), withPanel.sort());
 });
 

@@ -16,7 +16,7 @@ Object.assign(globalThis, {
 });
 const { pageFeed } = await import("../../../client/dashboard/watch.ts");
 const { loadHistory, loadJson } = await import("../../../client/dashboard/use_polled.ts");
-const { watchHealth } = await import("../../../modules/margin/panel/screen/watch_health.ts");
+const { watchHealth } = await import("../../../exchange/modules/margin/panel/screen/watch_health.ts");
 
 const account = "ab".repeat(32);
 

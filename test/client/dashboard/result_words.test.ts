@@ -2,18 +2,18 @@
  *  code fails this test until somebody has decided which it is. */
 
 import t from "tap";
-import { doneOf, plainDoneOf } from "../../../client/dashboard/customers/signed_task.ts";
 import { knownWordsOf, MAY_BE_SEEN, UNCONFIRMED, wordsOf } from "../../../client/dashboard/result_words.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { POOL_REFUSALS, SEALED_REFUSALS } from "../../../engine/mempool/refusals.ts";
-import { custody } from "../../../modules/custody/api.ts";
-import { lending } from "../../../modules/lending/api.ts";
-import { LENDING_WORDS } from "../../../modules/lending/panel/signing.ts";
-import { margin } from "../../../modules/margin/api.ts";
-import { outcomeText } from "../../../modules/markets/panel/order_words.ts";
+import { doneOf, plainDoneOf } from "../../../exchange/client/dashboard/customers/signed_task.ts";
+import { custody } from "../../../exchange/modules/custody/api.ts";
+import { lending } from "../../../exchange/modules/lending/api.ts";
+import { LENDING_WORDS } from "../../../exchange/modules/lending/panel/signing.ts";
+import { margin } from "../../../exchange/modules/margin/api.ts";
+import { outcomeText } from "../../../exchange/modules/markets/panel/order_words.ts";
+import { MARKET_CODES } from "../../../exchange/types/markets/codes.ts";
+import { GONE_REASONS } from "../../../exchange/types/markets/market_event.ts";
 import { BAD_SIGNATURE, BUSY, STOPPING } from "../../../node/ingress/refusals.ts";
-import { MARKET_CODES } from "../../../types/markets/codes.ts";
-import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { rekey } from "../../../types/modules/rekey.ts";
 import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { rent } from "../../../types/rent/rent.ts";

@@ -2,9 +2,9 @@
 
 import t from "tap";
 import type { BuilderDefinition } from "../../../engine/builder/definition.ts";
-import { builder as backrun } from "../../../examples/builder.ts";
-import { builder as sandwich } from "../../../examples/sandwich_builder.ts";
-import { COIN, describe, fillsOf, MARKET, order, type Plan, rests, takes } from "../../../modules/markets/test/market_fixture.ts";
+import { builder as backrun } from "../../../exchange/examples/builder.ts";
+import { builder as sandwich } from "../../../exchange/examples/sandwich_builder.ts";
+import { COIN, describe, fillsOf, MARKET, order, type Plan, rests, takes } from "../../../exchange/modules/markets/test/market_fixture.ts";
 import { FEE_ASSET, transfer } from "../../ledger/ledger_fixture.ts";
 import { must } from "./bidding_fixture.ts";
 import { BUILDER, createFileFixture, inThread, MAKER, TRADER } from "./file_fixture.ts";

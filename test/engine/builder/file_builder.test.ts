@@ -3,7 +3,7 @@
 import t from "tap";
 import type { BlockToBuild, BuilderDefinition, OpenTransaction } from "../../../engine/builder/definition.ts";
 import { REST_MS_MIN } from "../../../engine/builder/file_builder.ts";
-import { COIN, GRAINS, MARKET, rests } from "../../../modules/markets/test/market_fixture.ts";
+import { COIN, GRAINS, MARKET, rests } from "../../../exchange/modules/markets/test/market_fixture.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { promiseOf } from "../../../types/blocks/bid.ts";
 import { Height } from "../../../types/ids.ts";

@@ -8,7 +8,15 @@ import type { NotedFailure } from "../../../engine/builder/file_builder.ts";
 import type { BuilderFile } from "../../../engine/builder/file_messages.ts";
 import { callBuild } from "../../../engine/builder/file_view.ts";
 import { plain } from "../../../engine/builder/strategies/plain.ts";
-import { COIN, GRAINS, MARKET, MarketFixture, marketGenesis, type Plan, VENUE } from "../../../modules/markets/test/market_fixture.ts";
+import {
+  COIN,
+  GRAINS,
+  MARKET,
+  MarketFixture,
+  marketGenesis,
+  type Plan,
+  VENUE,
+} from "../../../exchange/modules/markets/test/market_fixture.ts";
 import { chainReaderOf } from "../../../node/builder/file_thread.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { OfferedBid } from "../../../types/blocks/bid.ts";

@@ -3,9 +3,9 @@
 import { ByteVectorType, ContainerType, ListCompositeType, VectorCompositeType } from "@chainsafe/ssz";
 import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
+import { marketGenesis } from "../../../exchange/modules/markets/test/market_fixture.ts";
 import { MANIFEST_CODECS } from "../../../ledger/snapshot.ts";
 import { upgradeRecordCodec } from "../../../ledger/upgrades/upgrade_record.ts";
-import { marketGenesis } from "../../../modules/markets/test/market_fixture.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { planOperations } from "../../../types/modules/upgrade_plan.ts";

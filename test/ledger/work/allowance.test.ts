@@ -2,14 +2,14 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { encodeCallOperations } from "../../../exchange/modules/bridges/wire/packet.ts";
+import { statements } from "../../../exchange/modules/statements/api.ts";
+import { MARKET_OPERATION_KINDS } from "../../../exchange/types/markets/market_operation.ts";
 import { applicationState, defineApplication } from "../../../ledger/modules/application.ts";
 import { Frame } from "../../../ledger/modules/frame.ts";
 import { hasCache, legacyWorkOf, uncounted } from "../../../ledger/work/module_work.ts";
-import { encodeCallOperations } from "../../../modules/bridges/wire/packet.ts";
-import { statements } from "../../../modules/statements/api.ts";
 import { fees } from "../../../types/fees/fees.ts";
 import { gasSlot } from "../../../types/fees/work.ts";
-import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { MODULES } from "../../support/modules.ts";

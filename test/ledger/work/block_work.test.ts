@@ -3,9 +3,9 @@
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createGasBudget, workBeside } from "../../../engine/replica/offer_flow.ts";
+import { encodeCallOperations } from "../../../exchange/modules/bridges/wire/packet.ts";
+import { statements } from "../../../exchange/modules/statements/api.ts";
 import { WorkMeter } from "../../../ledger/work/work_meter.ts";
-import { encodeCallOperations } from "../../../modules/bridges/wire/packet.ts";
-import { statements } from "../../../modules/statements/api.ts";
 import { BLOCK_WORK_MAX, gasSlot, OVERDRAFT_MAX } from "../../../types/fees/work.ts";
 import { ALICE, BOB, FEE_ASSET, transfer } from "../ledger_fixture.ts";
 import { call } from "../modules/module_fixture.ts";

@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { statements } from "../../../exchange/modules/statements/api.ts";
 import { idOf, MemberChain } from "../../../modules/members/test/member_chain.ts";
-import { statements } from "../../../modules/statements/api.ts";
 import { gasSlot, MOVEMENT_WORK, STATEMENT_WORK } from "../../../types/fees/work.ts";
 import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
 import { rent } from "../../../types/rent/rent.ts";

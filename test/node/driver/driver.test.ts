@@ -1,8 +1,8 @@
 /** The driver against a scripted machine and a store whose writes finish when the test says so: the order of everything is a trace. */
 
 import t from "tap";
+import { CommandFailure, exitCodeOf } from "../../../command/failure.ts";
 import type { Durable, ReplicaEffect, ReplicaInput, Step } from "../../../engine/replica/interface.ts";
-import { CommandFailure, exitCodeOf } from "../../../node/command/failure.ts";
 import { createDriver, type DriverEffect } from "../../../node/driver/driver.ts";
 import { createInputQueue } from "../../../node/driver/input_queue.ts";
 import { AssertionError } from "../../../types/assert.ts";

@@ -10,7 +10,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import pino from "pino";
 import t from "tap";
-import { exitCodeOf } from "../../../node/command/failure.ts";
+import { exitCodeOf } from "../../../command/failure.ts";
 import { openFailure, saveFailure } from "../../../node/driver/store_errors.ts";
 import { createShutdown } from "../../../node/shutdown.ts";
 import { writeError } from "../../../storage/errors.ts";

@@ -2,8 +2,8 @@
 
 import fc from "fast-check";
 import t from "tap";
+import { exitCodeOf } from "../../../command/failure.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
-import { exitCodeOf } from "../../../node/command/failure.ts";
 import { createSigner, type ProposalToSign, type Signer } from "../../../node/driver/signer.ts";
 import { PLAIN_BLOCK } from "../../../types/blocks/block.ts";
 import {

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { OWN_RUNTIME, scriptArgs } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, scriptArgs } from "../../../command/runtimes.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";

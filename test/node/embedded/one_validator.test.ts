@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import t from "tap";
-import { OWN_RUNTIME, scriptArgs } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, scriptArgs } from "../../../command/runtimes.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/paths.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../../command/paths.ts";
 import { type NodeOptions, startNode } from "../../../scripts/entries/node.ts";
 import { createFolder } from "../../applications/folder.ts";
 

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import process from "node:process";
 import t from "tap";
-import { OWN_RUNTIME, scriptArgs } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, scriptArgs } from "../../../command/runtimes.ts";
 import { takeFileLock } from "../../../storage/files/real_files.ts";
 import { createFolder } from "../../applications/folder.ts";
 

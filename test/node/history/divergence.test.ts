@@ -3,8 +3,8 @@
 import { join } from "node:path";
 import t from "tap";
 import { accountFromSeed } from "../../../client/index.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { genesisPlanOf, loadApplication, withApplication } from "../../../node/modules/application_file.ts";

@@ -6,7 +6,7 @@ import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { createClient } from "../../../client/index.ts";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { readConfig } from "../../../node/config/config.ts";
 import { TESTNET_PASSPHRASE } from "../../../testnet/network/parameters.ts";
 import { createSupervisor } from "../../../testnet/processes/processes.ts";

@@ -4,8 +4,8 @@ import { execFile } from "node:child_process";
 import process from "node:process";
 import { promisify } from "node:util";
 import t, { type Test } from "tap";
+import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../../command/runtimes.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
-import { findRuntime, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
 import { createSeedFinder, URGENT_SEEDS_MAX } from "../../../node/ingress/seed_finder.ts";
 import {
   type CheckOutcome,

@@ -8,7 +8,7 @@ import process from "node:process";
 import { promisify } from "node:util";
 import t from "tap";
 import { initNetwork } from "../../../cli/network_init.ts";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { chooseFreePorts } from "../../../testnet/network/ports.ts";
 import { createSupervisor } from "../../../testnet/processes/processes.ts";
 import { until } from "../../../testnet/scenarios/process_scenarios/until.ts";

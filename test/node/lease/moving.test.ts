@@ -7,7 +7,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
 import t, { type Test } from "tap";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { canBind, chooseFreePorts } from "../../../testnet/network/ports.ts";
 import { createSupervisor } from "../../../testnet/processes/processes.ts";
 import { until } from "../../../testnet/scenarios/process_scenarios/until.ts";

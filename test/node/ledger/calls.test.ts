@@ -2,8 +2,8 @@
 
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
+import { exitCodeOf } from "../../../command/failure.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
-import { exitCodeOf } from "../../../node/command/failure.ts";
 import { createSnapshotSaver } from "../../../node/driver/effects.ts";
 import { clientCallsOf, clientCoreOf } from "../../../node/ledger/client_calls.ts";
 import { HeldCalls } from "../../../node/ledger/held_calls.ts";

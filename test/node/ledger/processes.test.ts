@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { CORES_VARIABLE } from "../../../node/threads/count.ts";
 
 t.setTimeout(1_500_000);

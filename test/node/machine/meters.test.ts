@@ -1,8 +1,8 @@
 /** What a node counts of real files and a real ledger, by a clock that moves 2 ms whenever it is read. */
 
 import t from "tap";
-import { MarketFixture } from "../../../modules/markets/test/market_fixture.ts";
-import { place } from "../../../modules/markets/test/traded_node.ts";
+import { MarketFixture } from "../../../exchange/modules/markets/test/market_fixture.ts";
+import { place } from "../../../exchange/modules/markets/test/traded_node.ts";
 import { createMeters } from "../../../node/machine/meters.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { ALICE, BOB } from "../../ledger/ledger_fixture.ts";

@@ -3,8 +3,8 @@
 import t from "tap";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import { LedgerServer } from "../../../engine/replica/ledger/server.ts";
+import { MarketFixture, marketGenesis, PARAMETERS } from "../../../exchange/modules/markets/test/market_fixture.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import { MarketFixture, marketGenesis, PARAMETERS } from "../../../modules/markets/test/market_fixture.ts";
 import { OPEN_GATE } from "../../../node/machine/module_gate.ts";
 import { recoverFromStore, replayingWith } from "../../../node/machine/recovery_start.ts";
 import { openFileStore } from "../../../storage/file_store.ts";

@@ -2,7 +2,7 @@
 
 import { globSync } from "node:fs";
 import t from "tap";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { createModuleLoader } from "../../../node/modules/loader.ts";
 import { alwaysLoadedFrom } from "../../support/loaded_files.ts";
 import { MODULES } from "../../support/modules.ts";
@@ -11,14 +11,14 @@ const LEGACY = ["markets", "members", "builders"];
 const apiOf = (name: string) => MODULES.flatMap(({ api }) => (api.name === name ? [api] : []));
 
 t.test("NM2, NM10: a validator without optional modules imports no state, command or SDK code of theirs", async (t) => {
-  const parts = globSync("modules/*/{node.ts,node/index.ts}", { cwd: PROJECT_ROOT });
+  const parts = globSync("{,exchange/}modules/*/{node.ts,node/index.ts}", { cwd: PROJECT_ROOT });
   t.equal(parts.length, MODULES.filter(({ node }) => node !== undefined).length);
-  const states = LEGACY.map((name) => `modules/${name}/state/index.ts`);
+  const states = globSync(`{,exchange/}modules/{${LEGACY}}/state/index.ts`, { cwd: PROJECT_ROOT });
   const loaded = [...alwaysLoadedFrom(["scripts/programs/validator_node.ts", "node/operator/validator_process.ts", ...parts, ...states])];
   t.ok(loaded.includes("engine/replica/replica.ts"), "imports are followed");
   const isOptional = (file: string): boolean =>
-    /^(client\/|modules\/\w+\/(state|vm|replica|commands|sim)\b)/.test(file) &&
-    !LEGACY.some((name) => file.startsWith(`modules/${name}/state/`));
+    /^(exchange\/)?(client\/|modules\/\w+\/(state|vm|replica|commands|sim)\b)/.test(file) &&
+    !LEGACY.some((name) => file.includes(`modules/${name}/state/`));
   t.strictSame(loaded.filter(isOptional), []);
 });
 

@@ -3,7 +3,7 @@
 import process from "node:process";
 import { cachedDataVersionTag } from "node:v8";
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { growthFlagFor, heapFlagFor, tuneHeap } from "../../../node/operator/heap.ts";
 
 const FLAG = "--external-memory-accounted-in-global-limit";

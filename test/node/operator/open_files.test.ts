@@ -2,7 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import t from "tap";
-import { messageOf } from "../../../node/command/failure.ts";
+import { messageOf } from "../../../command/failure.ts";
 import { openFailure, saveFailure } from "../../../node/driver/store_errors.ts";
 import { budgetOf, openFilesLimit } from "../../../node/operator/open_files.ts";
 import { writeError } from "../../../storage/errors.ts";

@@ -6,8 +6,8 @@ import { dirname, join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { NODE_VERSION_MIN, neededVersionOf } from "../../../node/command/versions.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
+import { NODE_VERSION_MIN, neededVersionOf } from "../../../command/versions.ts";
 import { type Platform, requireSupportedPlatform } from "../../../node/operator/platform.ts";
 
 const GOOD: Platform = {

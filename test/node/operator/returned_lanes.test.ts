@@ -1,8 +1,8 @@
 /** SL6 in the configuration of a node: which heights may be given back unopened, and when a node refuses to start with them. */
 
 import t from "tap";
+import { CommandFailure } from "../../../command/failure.ts";
 import type { OperationEntry } from "../../../engine/replica/interface.ts";
-import { CommandFailure } from "../../../node/command/failure.ts";
 import { configSchema } from "../../../node/config/config.ts";
 import { requireUnopened } from "../../../node/operator/returned_lanes.ts";
 import type { DecryptionResult } from "../../../types/sealing/sealing.ts";

@@ -3,13 +3,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { hashTransaction } from "../../../crypto/hashes.ts";
-import { OwnerEvents } from "../../../modules/markets/node/owner_events.ts";
+import { OwnerEvents } from "../../../exchange/modules/markets/node/owner_events.ts";
+import { encodeMarketEvent } from "../../../exchange/types/markets/market_event.ts";
 import { ORDER_LINK_LIMITS, type OrderLinkLimits } from "../../../node/orders/limits.ts";
 import { OrderLinks } from "../../../node/orders/order_links.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { concatBytes } from "../../../types/bytes.ts";
-import { encodeMarketEvent } from "../../../types/markets/market_event.ts";
 import { LINK_MESSAGE_BYTES_MAX } from "../../../types/rpc/order_link.ts";
 import { openLink } from "../../support/link_client.ts";
 import { BUSY, EXPIRED, fakeCore, header, hex } from "../rpc/fake_core.ts";

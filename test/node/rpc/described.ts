@@ -1,8 +1,8 @@
 /** Validates responses against a builder's OpenAPI document: they must match it, have no other field, and give only declared 404 codes. */
 
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
+import * as markets from "../../../exchange/types/markets/routes.ts";
 import type { BuilderCore } from "../../../node/builder/interface.ts";
-import * as markets from "../../../types/markets/routes.ts";
 import * as members from "../../../types/members/routes.ts";
 import * as bundles from "../../../types/rpc/bundles.ts";
 import * as chain from "../../../types/rpc/chain.ts";

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { createTableSetup, TableState } from "../../../node/ingress/table_state.ts";
 import type { UsageCore } from "../../../node/rpc/core.ts";
 import { blockTimeAheadMsOf } from "../../../node/rpc/diagnostics/clock_message.ts";

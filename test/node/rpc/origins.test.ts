@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { get } from "node:http";
 import process from "node:process";
 import t, { type Test } from "tap";
-import { listen } from "../../../modules/channels/node/listener.ts";
+import { listen } from "../../../exchange/modules/channels/node/listener.ts";
 import { whyForeignHost } from "../../../node/rpc/http/host_check.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { serveProgramMetrics } from "../../../node/rpc/metrics/program_server.ts";

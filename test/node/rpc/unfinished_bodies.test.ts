@@ -4,7 +4,7 @@ import { IncomingMessage } from "node:http";
 import fc from "fast-check";
 import t from "tap";
 import { createGateway } from "../../../client/gateway.ts";
-import { OWN_RUNTIME } from "../../../node/command/paths.ts";
+import { OWN_RUNTIME } from "../../../command/paths.ts";
 import { RPC_LIMITS } from "../../../node/limits.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { unfinishedBodies } from "../../../node/rpc/http/incoming_body.ts";

@@ -3,7 +3,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { blobSigningBytes, encodeAnnouncement } from "../../../modules/blobs/wire/announcement.ts";
+import { blobSigningBytes, encodeAnnouncement } from "../../../exchange/modules/blobs/wire/announcement.ts";
 import { writeKeyFile } from "../../../node/config/key_store.ts";
 import { readNodeKeyFile } from "../../../node/signer/node_keys.ts";
 import { fromHex } from "../../../types/bytes.ts";

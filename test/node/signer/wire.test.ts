@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { answerRequest } from "../../../engine/signer/requests.ts";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { parseHostPort } from "../../../node/signer/channel.ts";
 import { fromSignerFormat, toSignerFormat } from "../../../node/signer/wire.ts";
 import { A, boundaryOf, certified, freshState, GENESIS, holding, optionsOf, REPORT, setOf, vote } from "../../engine/signer/fixture.ts";

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import t from "tap";
+import { PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { MODULES } from "../../../modules/index.ts";
-import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { readCases } from "../../../scripts/chaos/cases.ts";
 import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { loadProcessScenarios } from "../../../testnet/scenarios/process_scenarios/all.ts";

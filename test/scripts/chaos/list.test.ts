@@ -3,8 +3,8 @@
 import { spawnSync } from "node:child_process";
 import t from "tap";
 import { purposeIn } from "../../../chaos/scenario/library.ts";
+import { commandLineOf, OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { MODULES } from "../../../modules/index.ts";
-import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { describeList, readList } from "../../../scripts/chaos/list.ts";
 import { listScenarios } from "../../../scripts/chaos/list_scenarios.ts";
 import { loadProcessScenarios } from "../../../testnet/scenarios/process_scenarios/all.ts";

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import t from "tap";
 import { createClient } from "../../../client/index.ts";
-import { findRuntime } from "../../../node/command/runtimes.ts";
+import { findRuntime } from "../../../command/runtimes.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { linearizable, runScenario, ScenarioFailure } from "../../../scripts/entries/testnet.ts";
 

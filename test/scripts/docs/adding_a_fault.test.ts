@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import t from "tap";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 
 const SOURCES = [

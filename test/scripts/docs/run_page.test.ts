@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { findRuntime } from "../../../node/command/runtimes.ts";
+import { findRuntime } from "../../../command/runtimes.ts";
 import type { Page } from "../../../scripts/docs/blocks.ts";
 import { runManual } from "../../../scripts/docs/run_manual.ts";
 import { block, pageOf } from "./markdown.ts";

@@ -1,7 +1,7 @@
 /** What `npm run test:changed` selects, over the project's own files. */
 
 import t from "tap";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { rankingOf } from "../../../scripts/gate/affected.ts";
 import { MUTANT_CASES } from "../../../scripts/gate/affected_mutants.ts";
 import { readDurations } from "../../../scripts/gate/durations.ts";
@@ -45,13 +45,13 @@ t.test("selectAffected: a change where a bug is planted selects that bug, and th
 });
 
 t.test("selectAffected: a module's change leaves out the tests of others, and a change of prose selects nothing", async (t) => {
-  const names = namesOf(jobsAfter("modules/custody/state/index.ts"));
-  t.ok(names.includes("node modules/custody/test/cluster.test.ts"));
+  const names = namesOf(jobsAfter("exchange/modules/custody/state/index.ts"));
+  t.ok(names.includes("node exchange/modules/custody/test/cluster.test.ts"));
   t.strictSame(
     names.filter((name) => /modules\/hidden|test\/p2p/.test(name)),
     [],
   );
-  t.strictSame(jobsAfter("modules/custody/SPEC.md"), []);
+  t.strictSame(jobsAfter("exchange/modules/custody/SPEC.md"), []);
 });
 
 t.test("selectAffected: a change of the chaos command or of a scenario selects the tests that run them as processes", async (t) => {
@@ -63,13 +63,13 @@ t.test("selectAffected: a change of the chaos command or of a scenario selects t
 t.test("rankingOf: a page is affected by itself, by its module, and by the folders of its section", async (t) => {
   const pages = ["docs/build/perpetuals.md", "docs/venue/perpetuals.md", "docs/operate/restore.md"];
   const after = (path) => pages.filter((page) => Number.isFinite(rankingOf([path], importers)([page])));
-  t.strictSame(after("modules/margin/state/index.ts"), pages.slice(0, 2));
+  t.strictSame(after("exchange/modules/margin/state/index.ts"), pages.slice(0, 2));
   t.strictSame(after("storage/any.ts"), [pages[2]]);
   t.strictSame(after(pages[0]), [pages[0]]);
 });
 
 t.test("orderOf: affected bugs run first if they fit, and never take the time of the ring", async (t) => {
-  const changed = "modules/custody/state/index.ts";
+  const changed = "exchange/modules/custody/state/index.ts";
   const given = { jobs: jobsAfter(changed), turn: 1, ranking: rankingOf([changed], importers) };
   const hasBugs = (capacitySeconds) => orderOf({ ...given, capacitySeconds }).some(({ work }) => work.check?.group === "mutants");
   t.strictSame([hasBugs(1e6), hasBugs(1)], [true, false]);

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { findRuntime, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { findRuntime, OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { splitBatch } from "../../../scripts/gate/batch_output.ts";
 import { describeOutcome } from "../../../scripts/gate/report.ts";
 import { runJob } from "../../../scripts/gate/run_job.ts";

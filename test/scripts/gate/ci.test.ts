@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symli
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { findRuntime, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { findRuntime, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { installAll } from "../../../scripts/gate/install.ts";
 import { failuresOfMissing } from "../../../scripts/gate/report.ts";
 

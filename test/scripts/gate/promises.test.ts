@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } fr
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import t from "tap";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { listChecks } from "../../../scripts/gate/checks.ts";
 
 const CONFIGURATION = [

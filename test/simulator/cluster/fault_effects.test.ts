@@ -6,7 +6,7 @@ import type { Scenario } from "../../../chaos/scenario/manifest.ts";
 import { readScenario } from "../../../chaos/scenario/read.ts";
 import type { TraceEvent } from "../../../chaos/trace/events.ts";
 import { NO_EFFECT } from "../../../chaos/verdict/effects.ts";
-import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { SIMULATED_FAULTS } from "../../../simulator/cluster/fault_table.ts";
 import { EVERY_FAULT_FILE, runEveryFault } from "../../../simulator/mutants/named_cases.ts";
 import { readMutants } from "../../../simulator/mutants/table.ts";

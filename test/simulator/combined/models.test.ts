@@ -1,8 +1,8 @@
 /** Models whose rules depend on another module, each on a chain that has both. */
 
 import t from "tap";
-import { guardEventsOf } from "../../../modules/guards/sim/events.ts";
-import { programIdOf } from "../../../modules/programs/crypto/program_ids.ts";
+import { guardEventsOf } from "../../../exchange/modules/guards/sim/events.ts";
+import { programIdOf } from "../../../exchange/modules/programs/crypto/program_ids.ts";
 import { runTogether } from "./small_chain.ts";
 
 const MARGIN = ["venue", "oracles", "margin"];

@@ -1,7 +1,7 @@
 /** What `simulate --combined` counts, and what an observer of its seeds gets. */
 
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { runProcess } from "../../../scripts/gate/processes.ts";
 import { observeCombinedSeed } from "../../../simulator/combined/observe.ts";

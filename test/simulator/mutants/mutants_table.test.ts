@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { basename, join } from "node:path";
 import t from "tap";
-import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import {
   type Edit,

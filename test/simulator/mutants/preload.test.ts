@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import process from "node:process";
 import t from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { LOADED_VARIABLE, MUTANT_VARIABLE, requirePlanted } from "../../../simulator/mutant_variable.ts";
 import { summaryOf } from "../../../simulator/mutants/report.ts";
 import { readMutants } from "../../../simulator/mutants/table.ts";

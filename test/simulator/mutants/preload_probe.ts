@@ -2,7 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import process from "node:process";
-import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME } from "../../../command/runtimes.ts";
 
 const [command, file = ""] = process.argv.slice(2);
 

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { formatScenario } from "../../../simulator/twins/scenario.ts";
 
 function twins(...args: readonly string[]) {

@@ -1,7 +1,7 @@
 /** The command line of Twins: what is accepted, and that every mistake is named. */
 
 import t from "tap";
-import type { CommandFailure } from "../../../node/command/failure.ts";
+import type { CommandFailure } from "../../../command/failure.ts";
 import { parseTwinsOptions } from "../../../simulator/twins/options.ts";
 
 const parse = (text: string) => parseTwinsOptions(text.split(" ").filter((word) => word !== ""));

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
+import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { runProcess } from "../../../scripts/gate/processes.ts";
 

@@ -6,7 +6,7 @@ import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
 import { scenario } from "../../../chaos/scenario/build.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
-import { settlement } from "../../../modules/settlement/api.ts";
+import { settlement } from "../../../exchange/modules/settlement/api.ts";
 import { configSchema } from "../../../node/config/config.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { createClusterGroups } from "../../../testnet/clusters/group.ts";

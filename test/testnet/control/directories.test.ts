@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { CommandFailure } from "../../../node/command/failure.ts";
-import { OWN_RUNTIME, scriptArgs } from "../../../node/command/runtimes.ts";
+import { CommandFailure } from "../../../command/failure.ts";
+import { OWN_RUNTIME, scriptArgs } from "../../../command/runtimes.ts";
 import {
   claimDirectory,
   clear,

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import process from "node:process";
 import t, { type Test } from "tap";
 import { DEFAULT_URL } from "../../../client/testnet.ts";
-import { defaultNodeUrl, defaultPort, isNodeAt, mayPublish, publishAddress, registryPath } from "../../../node/command/testnet_registry.ts";
+import { defaultNodeUrl, defaultPort, isNodeAt, mayPublish, publishAddress, registryPath } from "../../../command/testnet_registry.ts";
 import { claimDirectory, findNames, removeDirectory, testnetDirectoryOf } from "../../../testnet/control/directories.ts";
 import { choosePorts } from "../../../testnet/dashboard/ports.ts";
 import { openDashboard } from "../../../testnet/dashboard/server.ts";

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { testnetAccount, testnetSeed } from "../../../client/testnet.ts";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import type { LiveStatus } from "../../../testnet/control/status.ts";
 import { toHex } from "../../../types/bytes.ts";
 

@@ -3,7 +3,7 @@
 import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import t from "tap";
-import { CommandFailure } from "../../../node/command/failure.ts";
+import { CommandFailure } from "../../../command/failure.ts";
 import { createAllStatuses } from "../../../testnet/dashboard/all_statuses.ts";
 import { openDashboard } from "../../../testnet/dashboard/server.ts";
 import { createSharedResponses } from "../../../testnet/dashboard/shared_responses.ts";

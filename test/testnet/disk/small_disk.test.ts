@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { allowsSmallDisks, isSmallDisk, onSmallDisk } from "../../../testnet/disk/small_disk.ts";
 
 const directory = await mkdtemp(join(tmpdir(), "ss-small-"));

@@ -7,7 +7,7 @@ import { delimiter, join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
-import { PROJECT_ROOT } from "../../../node/command/paths.ts";
+import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { configSchema } from "../../../node/config/config.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { composeFiles } from "../../../testnet/export/compose.ts";

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { loadedFrom } from "../../support/loaded_files.ts";
 
 const read = (name: string): string => readFileSync(join(PROJECT_ROOT, name), "utf8");
@@ -15,7 +15,7 @@ t.test("Dockerfile.dockerignore: lets in every source that a validator, its thre
     "scripts/validator.ts",
     "scripts/programs/node_thread.ts",
     "node/ingress/signature_worker.ts",
-    "modules/shards/node/threads/worker.ts",
+    "exchange/modules/shards/node/threads/worker.ts",
     "scripts/sealstone.ts",
   ].flatMap((entry) => [...loadedFrom(entry)]);
   t.ok(loaded.includes("engine/replica/replica.ts"), "imports are followed");

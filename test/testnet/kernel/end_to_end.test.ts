@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { KEPT_VARIABLE } from "../../../chaos/kept/option.ts";
 import { INCONCLUSIVE_EXIT_CODE, type Verdict } from "../../../chaos/verdict/verdict.ts";
-import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { EVERY_FAULT, hostNetwork, skip, startKernel, tracesOf } from "./run_kernel.ts";
 
 t.setTimeout(900_000);

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import type { Test } from "tap";
-import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { findMissing } from "../../../testnet/kernel/requirements.ts";
 import { runTool } from "../../../testnet/kernel/tools.ts";

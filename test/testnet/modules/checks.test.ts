@@ -2,15 +2,15 @@
  *  in their modules. */
 
 import t from "tap";
-import { closeAll } from "../../../modules/channels/sim/testnet/run.ts";
-import { findImbalance as findCustodyError } from "../../../modules/custody/sim/testnet/customers.ts";
-import { findError as findLendingError } from "../../../modules/lending/sim/testnet/run.ts";
-import { findImbalance as findMarketsError } from "../../../modules/markets/sim/testnet/conserved.ts";
-import { findError as findProgramsError } from "../../../modules/programs/sim/testnet/run.ts";
+import { closeAll } from "../../../exchange/modules/channels/sim/testnet/run.ts";
+import { findImbalance as findCustodyError } from "../../../exchange/modules/custody/sim/testnet/customers.ts";
+import { findError as findLendingError } from "../../../exchange/modules/lending/sim/testnet/run.ts";
+import { findImbalance as findMarketsError } from "../../../exchange/modules/markets/sim/testnet/conserved.ts";
+import { findError as findProgramsError } from "../../../exchange/modules/programs/sim/testnet/run.ts";
+import { findExitError } from "../../../exchange/modules/rollups/sim/testnet/outcomes.ts";
+import { checkSwaps } from "../../../exchange/modules/settlement/sim/testnet/run.ts";
+import { findError as findValidityError } from "../../../exchange/modules/validity/sim/testnet/run.ts";
 import { conclude as concludeRent } from "../../../modules/rent/sim/testnet/run.ts";
-import { findExitError } from "../../../modules/rollups/sim/testnet/outcomes.ts";
-import { checkSwaps } from "../../../modules/settlement/sim/testnet/run.ts";
-import { findError as findValidityError } from "../../../modules/validity/sim/testnet/run.ts";
 import { checkBooks, moduleCheckOf, Unreadable } from "../../../testnet/modules/checks.ts";
 import type { ModuleRun } from "../../../testnet/modules/module_testnet.ts";
 import { concludeModules } from "../../../testnet/modules/shutdown.ts";

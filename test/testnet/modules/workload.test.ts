@@ -1,8 +1,8 @@
 /** What `--workload all` plans, how its workload starts and ends, and the trend of memory. No process is started. */
 
 import t from "tap";
-import { collateralOf } from "../../../modules/lending/sim/testnet/run.ts";
-import { walkingFeeds } from "../../../modules/oracles/sim/testnet/price_paths.ts";
+import { collateralOf } from "../../../exchange/modules/lending/sim/testnet/run.ts";
+import { walkingFeeds } from "../../../exchange/modules/oracles/sim/testnet/price_paths.ts";
 import { hostPlanOf } from "../../../testnet/control/up_options.ts";
 import { lightPauseMs } from "../../../testnet/modules/light_pace.ts";
 import {

@@ -1,7 +1,7 @@
 /** The command line: what is accepted, and that every mistake is named. */
 
 import t from "tap";
-import { CommandFailure } from "../../../node/command/failure.ts";
+import { CommandFailure } from "../../../command/failure.ts";
 import type { TestnetOptions } from "../../../testnet/options/options.ts";
 import { parseOptions } from "../../support/testnet.ts";
 

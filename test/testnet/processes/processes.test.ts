@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME, runtimeOf } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, runtimeOf } from "../../../command/runtimes.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type Supervisor } from "../../../testnet/processes/processes.ts";
 
 const READY = `import process from "node:process";

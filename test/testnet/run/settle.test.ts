@@ -1,7 +1,7 @@
 /** The end of a load, with a cluster that the test plays on a clock of its own. */
 
 import t from "tap";
-import { CommandFailure } from "../../../node/command/failure.ts";
+import { CommandFailure } from "../../../command/failure.ts";
 import type { ClusterSample } from "../../../testnet/monitor/monitor.ts";
 import type { ValidatorStatus } from "../../../testnet/monitor/rpc_shapes.ts";
 import { SETTLE_MS_MAX, SETTLE_QUIET_MS, SETTLE_STALLED_MS, settle } from "../../../testnet/run/settle.ts";

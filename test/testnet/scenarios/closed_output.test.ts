@@ -5,8 +5,8 @@ import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { INTERRUPTED_EXIT_CODE } from "../../../node/command/run.ts";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { INTERRUPTED_EXIT_CODE } from "../../../command/run.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 
 t.setTimeout(120_000);
 

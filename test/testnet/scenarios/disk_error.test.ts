@@ -4,7 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { runProcess } from "../../../scripts/gate/processes.ts";
 

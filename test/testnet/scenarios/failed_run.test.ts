@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { scenario } from "../../../chaos/scenario/build.ts";
-import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { planProcesses } from "../../../testnet/scenarios/plan.ts";
 import { runProcesses } from "../../../testnet/scenarios/process_run.ts";
 import { modules } from "../../support/simulator.ts";

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import process from "node:process";
 import t from "tap";
-import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { STANDBY_SCENARIOS } from "../../../testnet/scenarios/process_scenarios/standby/scenarios.ts";
 
 t.setTimeout(1_500_000);

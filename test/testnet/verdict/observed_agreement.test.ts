@@ -1,7 +1,7 @@
 /** The checks fire on what is planted and stay silent otherwise: a checker that never fires proves nothing. */
 
 import t from "tap";
-import { CommandFailure } from "../../../node/command/failure.ts";
+import { CommandFailure } from "../../../command/failure.ts";
 import { percentile } from "../../../testnet/monitor/histogram.ts";
 import { createMonitor, describeWaiting, type Monitor } from "../../../testnet/monitor/monitor.ts";
 import { createRpcClient } from "../../../testnet/monitor/rpc_client.ts";

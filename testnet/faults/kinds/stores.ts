@@ -1,7 +1,7 @@
 /** Stores that are lost, damaged or an old copy when their validator starts again. A scenario kills and restarts the validator, and on a
  *  running testnet the user does. */
 
-import { usageFailure } from "../../../node/command/failure.ts";
+import { usageFailure } from "../../../command/failure.ts";
 import type { LiveCommand } from "../../control/commands.ts";
 import type { StoreDamage } from "../../disk/damage.ts";
 import type { FaultActs, FaultKind } from "./kind.ts";

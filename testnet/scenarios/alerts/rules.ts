@@ -3,7 +3,7 @@
 
 import { join } from "node:path";
 import { parse } from "yaml";
-import { PACKAGE_ROOT } from "../../../node/command/module_file.ts";
+import { PACKAGE_ROOT } from "../../../command/module_file.ts";
 
 export const ALERTS_FILE = join(PACKAGE_ROOT, "docs", "operate", "alerts.yaml");
 export const SILENCE_ALERTS = ["NodeDown", "NotVoting", "ValidatorSilent"] as const;

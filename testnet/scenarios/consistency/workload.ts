@@ -4,7 +4,7 @@ import type { Scenario } from "../../../chaos/scenario/manifest.ts";
 import type { RealNodes } from "../../../chaos/workload/module_workload.ts";
 import { createClient } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { pause } from "../../../node/command/pause.ts";
+import { pause } from "../../../command/pause.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import type { ServingValidator } from "../../processes/cluster.ts";
 import type { ClientContext, ClientSuite } from "../recorded/suite.ts";

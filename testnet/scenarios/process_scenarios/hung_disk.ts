@@ -1,6 +1,6 @@
 /** TH12: a sync that does not return stops the main thread, while the ledger's thread still serves the RPC. */
 
-import { CommandFailure } from "../../../node/command/failure.ts";
+import { CommandFailure } from "../../../command/failure.ts";
 import { ENGINE_SILENT_MS_MAX } from "../../../node/rpc/routes/health.ts";
 import { endOf, liveCommandOf } from "../../faults/live_command.ts";
 import type { ProcessScenario } from "./scenario.ts";

@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import type { LoadedChoice } from "../../../chaos/modules/choice.ts";
 import type { ModuleOptions } from "../../../chaos/modules/choice_options.ts";
-import { usageFailure } from "../../../node/command/failure.ts";
+import { usageFailure } from "../../../command/failure.ts";
 import type { ProcessScenario } from "./scenario.ts";
 
 /** Whether it runs on the testnet's own chain and load, and not with the clients of a scenario file. */

@@ -4,11 +4,11 @@
 import type { ModuleOptions } from "../../../chaos/modules/choice_options.ts";
 import type { Tally } from "../../../chaos/modules/tally.ts";
 import { type Check, checkOf, type FaultEffects } from "../../../chaos/verdict/verdict.ts";
-import { CommandFailure } from "../../../node/command/failure.ts";
-import type { FinalityChoice } from "../../../node/command/finality_option.ts";
-import type { Output } from "../../../node/command/output.ts";
-import type { RevisionChoice } from "../../../node/command/revision_option.ts";
-import type { RuntimeChoice } from "../../../node/command/runtimes.ts";
+import { CommandFailure } from "../../../command/failure.ts";
+import type { FinalityChoice } from "../../../command/finality_option.ts";
+import type { Output } from "../../../command/output.ts";
+import type { RevisionChoice } from "../../../command/revision_option.ts";
+import type { RuntimeChoice } from "../../../command/runtimes.ts";
 import type { ChaosRun } from "../../control/chaos_run.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import { claimDirectory, testnetDirectoryOf } from "../../control/directories.ts";

@@ -1,6 +1,6 @@
 /** Two processes with one key: the worst mistake of an operator. */
 
-import { EXIT_CODES } from "../../../node/command/failure.ts";
+import { EXIT_CODES } from "../../../command/failure.ts";
 import { CheckFailure } from "../../verdict/failures.ts";
 import type { ProcessScenario } from "./scenario.ts";
 

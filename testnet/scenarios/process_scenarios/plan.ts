@@ -2,8 +2,8 @@
 
 import { type LoadedChoice, withChosen } from "../../../chaos/modules/choice.ts";
 import { scenario } from "../../../chaos/scenario/build.ts";
-import type { FinalityChoice } from "../../../node/command/finality_option.ts";
-import type { RevisionChoice } from "../../../node/command/revision_option.ts";
+import type { FinalityChoice } from "../../../command/finality_option.ts";
+import type { RevisionChoice } from "../../../command/revision_option.ts";
 import { assert } from "../../../types/assert.ts";
 import type { ChaosRun } from "../../control/chaos_run.ts";
 import type { RegionsChoice } from "../../options/regions.ts";

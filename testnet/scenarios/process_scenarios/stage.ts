@@ -3,13 +3,13 @@
 import { writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { type Check, checkOf } from "../../../chaos/verdict/verdict.ts";
-import { CommandFailure, failureOf } from "../../../node/command/failure.ts";
-import type { Output } from "../../../node/command/output.ts";
+import { CommandFailure, failureOf } from "../../../command/failure.ts";
+import type { Output } from "../../../command/output.ts";
+import { dyingWorkerFileOf } from "../../../exchange/testnet/dying_worker.ts";
 import type { LiveCommand } from "../../control/commands.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import type { LiveTestnet } from "../../control/live_testnet.ts";
 import type { LiveStatus } from "../../control/status.ts";
-import { dyingWorkerFileOf } from "../../faults/dying_worker.ts";
 import { checksIn } from "../../modules/shutdown.ts";
 import { createRpcClient } from "../../monitor/rpc_client.ts";
 import { violationsOf } from "../../verdict/failures.ts";

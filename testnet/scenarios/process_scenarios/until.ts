@@ -1,7 +1,7 @@
 /** Lets a scenario's script wait for a state of the chain. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { CommandFailure } from "../../../node/command/failure.ts";
+import { CommandFailure } from "../../../command/failure.ts";
 import { isLateRead } from "../../modules/checks.ts";
 
 /** A step takes seconds. This is for a machine that is overloaded many times over. */

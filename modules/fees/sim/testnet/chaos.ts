@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createStream } from "../../../../chaos/trace/streams.ts";
 import { createRpc } from "../../../../client/rpc.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
+import { CommandFailure } from "../../../../command/failure.ts";
 import type { ProcessScenario, Stage } from "../../../../testnet/scenarios/process_scenarios/scenario.ts";
 
 const STEP_MS = 20;

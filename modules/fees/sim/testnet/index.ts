@@ -1,7 +1,7 @@
 /** The fees' part of a testnet: the option `--fee-target`, and what a run measures. */
 
-import { usageFailure } from "../../../../node/command/failure.ts";
-import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
+import { usageFailure } from "../../../../command/failure.ts";
+import { integerOf, type OptionValues } from "../../../../command/options.ts";
 import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
 import { TESTNET_PARAMETERS } from "../../../../testnet/network/parameters.ts";
 import { parametersFrom } from "../../parameters.ts";

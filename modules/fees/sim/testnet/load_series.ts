@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRpc } from "../../../../client/rpc.ts";
+import { CommandFailure } from "../../../../command/failure.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
 import { createLoad, type Load } from "../../../../testnet/load/load.ts";
 import { offerOf } from "../../../../testnet/load/offers.ts";
 import { createTransferSource } from "../../../../testnet/load/transactions.ts";

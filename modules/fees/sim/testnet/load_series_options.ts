@@ -1,8 +1,8 @@
 /** The options of `testnet` and `testnet up` that replay a series of load (FE12). */
 
 import { resolve } from "node:path";
-import { usageFailure } from "../../../../node/command/failure.ts";
-import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
+import { usageFailure } from "../../../../command/failure.ts";
+import { integerOf, type OptionValues } from "../../../../command/options.ts";
 import type { ModuleNeeds, ModuleTestnet, PlannedNetwork } from "../../../../testnet/modules/module_testnet.ts";
 import { readLoadSeries } from "../../node/load_series.ts";
 import type { SeriesSettings } from "./load_series.ts";

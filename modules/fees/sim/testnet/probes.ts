@@ -3,17 +3,17 @@
 import { cancelOrder, createRpc, placeOrder, type Rpc, signOpen } from "../../../../client/index.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
+import { openMarkets } from "../../../../exchange/modules/markets/sim/testnet/workload.ts";
+import { FIRST_PRICE } from "../../../../exchange/testnet/market_parameters.ts";
 import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
 import { offerOf } from "../../../../testnet/load/offers.ts";
 import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
-import { FIRST_PRICE } from "../../../../testnet/modules/market_parameters.ts";
 import type { ModuleContext } from "../../../../testnet/modules/module_testnet.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { Height } from "../../../../types/ids.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import { openMarkets } from "../../../markets/sim/testnet/workload.ts";
 
 export interface Timings {
   readonly cancelsMs: readonly number[];

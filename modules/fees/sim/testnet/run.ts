@@ -1,7 +1,7 @@
 /** TN31: what a run with `--fee-target` measures. */
 
 import { createRpc } from "../../../../client/rpc.ts";
-import { CommandFailure, usageFailure } from "../../../../node/command/failure.ts";
+import { CommandFailure, usageFailure } from "../../../../command/failure.ts";
 import { feeParametersOf } from "../../../../testnet/load/offers.ts";
 import type { ModuleContext, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
 import { costAt } from "../../../../types/fees/prices.ts";

@@ -1,7 +1,7 @@
 /** The part of namespaces in a testnet: writers who send bundles, and a verifying follower for each namespace. */
 
-import { usageFailure } from "../../../../node/command/failure.ts";
-import { integerOf } from "../../../../node/command/options.ts";
+import { usageFailure } from "../../../../command/failure.ts";
+import { integerOf } from "../../../../command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import type { NamespaceSettings } from "./run.ts";
 

@@ -1,7 +1,7 @@
 /** Rent on a testnet: `--dormant N` opens accounts that fall asleep, a keeper evicts them, and some owners come back. */
 
-import { usageFailure } from "../../../../node/command/failure.ts";
-import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
+import { usageFailure } from "../../../../command/failure.ts";
+import { integerOf, type OptionValues } from "../../../../command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/modules/module_testnet.ts";
 import { DAY_MS, DAY_MS_MIN } from "../../../../types/rent/leaf.ts";
 import type { DormantSettings } from "./run.ts";

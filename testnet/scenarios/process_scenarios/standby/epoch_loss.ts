@@ -2,9 +2,9 @@
  *  running node has decrypted that block, and no signer signs in its epoch any more. */
 
 import { join } from "node:path";
+import { CommandFailure } from "../../../../command/failure.ts";
 import { createEd25519Signer, ed25519PublicKeyOf } from "../../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
 import { readKeyFile } from "../../../../node/config/key_store.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import type { Genesis } from "../../../../types/genesis.ts";

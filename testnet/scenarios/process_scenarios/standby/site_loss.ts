@@ -1,6 +1,6 @@
 /** TN44, RS19: every validator's active node dies for good, after blocks that no standby has seen. Only the signers have those. */
 
-import { CommandFailure } from "../../../../node/command/failure.ts";
+import { CommandFailure } from "../../../../command/failure.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { SignerNodeRow } from "../../../signers/rows.ts";
 import { createAgreementCheck, describeDivergence } from "../../../verdict/observed_agreement.ts";

@@ -2,8 +2,8 @@
 
 import { createClient } from "../../../../client/modules/client.ts";
 import { transfer } from "../../../../client/operations.ts";
+import { CommandFailure, messageOf } from "../../../../command/failure.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
-import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
 import { assert } from "../../../../types/assert.ts";
 import { createRpcClient } from "../../../monitor/rpc_client.ts";
 import { type BlockSummary, fetchBlocks } from "../../../monitor/rpc_shapes.ts";

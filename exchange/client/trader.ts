@@ -1,0 +1,165 @@
+/** Trades for one account: signs market operations, sends them and follows them to their result. Orders that may trade at once are sealed
+ *  against front-running. Operations that only rest, cancel or move funds are sent open, which is faster. */
+
+import "../../client/codecs.ts";
+
+import type { Answer } from "../../client/http.ts";
+import { createLightClient } from "../../client/light_client.ts";
+import { canJoin, createJoiner, type Joined, type Part, statusOfPart } from "../../client/links/joining.ts";
+import { canShareCiphertext, createSealedJoiner, hasOrder, type SealedCall } from "../../client/links/sealed_joining.ts";
+import { SPAN_MAX } from "../../client/nonces.ts";
+import { createSendQueue } from "../../client/send_queue.ts";
+import {
+  createSender,
+  type DraftOptions,
+  SEND_DEADLINE_MS,
+  type SendError,
+  type SenderOptions,
+  type SendResult,
+  unanswered,
+  unsent,
+} from "../../client/sender.ts";
+import { isCancelling } from "../../client/sender_state.ts";
+import { isLongKind } from "../../types/modules/long_operation.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import { type NewOrder, placeOrder } from "./market_operations.ts";
+import { bestPriceFor, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
+import { type BestPrices, bestPricesIn, createPretradeReader } from "./pretrade.ts";
+import type { TradeProof } from "./trader_proof.ts";
+
+/** emptyBook: the other side of the book is empty. */
+export type TradeFlaw = SendError | "emptyBook";
+export type TradeResult = Exclude<SendResult<TradeFlaw>, Executed> | ReportedTrade;
+
+type Executed = Extract<SendResult, { readonly type: "executed" }>;
+
+/** OL6: a result as one node has reported it. */
+export interface ReportedTrade extends Executed {
+  readonly proven: "none";
+  /** Waits until the validators' certificate confirms this result. A copy of the result lacks this method. */
+  prove(options?: { readonly signal?: AbortSignal | undefined }): Promise<TradeProof>;
+}
+
+export interface TraderOptions extends SenderOptions {
+  /** True signs the orders and quotes of one turn of the event loop as one transaction, and gives encrypted ones one ciphertext. They
+   *  share its hash, fee and expiry, and each call gets the codes of its own operations. */
+  readonly joinOrders?: boolean | undefined;
+}
+
+/** The result of a whole transaction. */
+type Sent =
+  | Exclude<SendResult, Executed>
+  | { readonly type: "executed"; readonly result: Executed; readonly prove: ReportedTrade["prove"] };
+
+interface SealedOrders extends SealedCall {
+  readonly operations: readonly Operation[];
+  part?: Part;
+}
+
+export interface SendOptions {
+  /** By default a transaction is sealed if one of its operations may take liquidity. */
+  readonly isSealed?: boolean | undefined;
+}
+
+export interface Trader {
+  /** Sends all operations in one transaction; linked ones succeed or fail together. Calls may overlap, and are then executed in any
+   *  order. */
+  send(operations: readonly Operation[], options?: SendOptions): Promise<TradeResult>;
+  /** A market order: trades at once, up to `slippagePpm` millionths beyond the best price. The default is 10,000, which is 1 %. */
+  take(
+    order: Omit<NewOrder, "price" | "mode" | "tillMs"> & { readonly slippagePpm?: number | undefined },
+    options?: SendOptions,
+  ): Promise<TradeResult>;
+}
+
+/** What a node responds if it is asked for the book of a market that it does not have. */
+const NO_MARKET: Answer<never> = {
+  ok: false,
+  failure: {
+    type: "refused",
+    httpStatus: 404,
+    code: "notFound",
+    message: "there is no such market",
+    canRetry: false,
+    advice: "see /v1/markets",
+  },
+};
+
+/** Creates a low-level trader, which signs, sends and follows the market operations of one account. */
+export function createTrader(options: TraderOptions): Trader {
+  const { rpc, deadlineMs = SEND_DEADLINE_MS } = options;
+  const light = createLightClient(options);
+  const sender = createSender(options, light);
+  const readPretrade = createPretradeReader();
+  const inTurn = createSendQueue<Sent>({ deadlineMs, inFlightMax: SPAN_MAX, tooOld: () => unsent("waitedTooLong") });
+  const joinOpen = createJoiner((operations) => sendInTurn(operations, { isSealed: false }));
+  const joinSealed = createSealedJoiner<SealedOrders, Sent>((calls, { gasMax }) => {
+    const all: Operation[] = [];
+    for (const call of calls) {
+      call.part = { first: all.length, count: call.slotCount };
+      all.push(...call.operations);
+    }
+    return sendInTurn(all, { isSealed: true, gasMax });
+  });
+
+  async function join(operations: readonly Operation[], { isSealed }: { readonly isSealed: boolean }): Promise<Joined<Sent>> {
+    if (!isSealed) return canJoin(operations) ? joinOpen(operations) : undefined;
+    // GW2: the operation of a module could exceed the allowance, and fail all that follow it.
+    if (!canShareCiphertext(operations) || !hasOrder(operations) || operations.some(({ kind }) => isLongKind(kind))) return undefined;
+    const call: SealedOrders = { operations, slotCount: operations.length };
+    const result = await joinSealed(call);
+    return { result, part: call.part as Part };
+  }
+
+  async function sendNow(operations: readonly Operation[], how: DraftOptions): Promise<Sent> {
+    const first = await sender.prepare(operations, how);
+    if ("type" in first) return first;
+    const result = await sender.follow(first, { via: rpc });
+    if (result.type !== "executed") return result;
+    const { status, transaction = first } = result;
+    const prove: ReportedTrade["prove"] = async ({ signal } = {}) =>
+      (await import("./trader_proof.ts")).proveTrade({ ...options, light }, { transaction, status, signal });
+    return { type: "executed", result, prove };
+  }
+
+  // CL25: a cancel never waits behind an order that is stuck.
+  const sendInTurn: typeof sendNow = (operations, how) =>
+    isCancelling(operations) ? sendNow(operations, how) : inTurn(operations, () => sendNow(operations, how));
+
+  async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
+    const joined = options.joinOrders === true ? await join(operations, { isSealed }) : undefined;
+    const sent = joined?.result ?? (await sendInTurn(operations, { isSealed }));
+    if (sent.type !== "executed") return sent;
+    const { result, prove } = sent;
+    const status = joined === undefined ? result.status : statusOfPart(result.status, joined.part);
+    // The method is not enumerable, so that a result can still be cloned and compared.
+    return Object.defineProperty({ ...result, status, proven: "none" }, "prove", { value: prove }) as ReportedTrade;
+  }
+
+  /** CL47: whatever the node says, no request names the market of an encrypted order. */
+  async function bestPricesOf(market: number, { isSealed = true }: SendOptions = {}): Promise<Answer<BestPrices>> {
+    if (!isSealed) return rpc.book({ market, depth: 1 });
+    const all = await readPretrade(rpc, {});
+    if (!all.ok) return all;
+    return market >= 1 && market <= all.value.lastMarket ? { ok: true, value: bestPricesIn(all.value, market) } : NO_MARKET;
+  }
+
+  return {
+    send,
+    async take({ slippagePpm = SLIPPAGE_PPM, ...order }, how) {
+      const book = await bestPricesOf(order.market, how);
+      if (!book.ok) return unanswered(book.failure);
+      const best = bestPriceFor(order.side, book.value);
+      if (best === undefined) return unsent("emptyBook");
+      return send([placeOrder({ ...order, mode: "immediateOrCancel", price: priceBeyond(order.side, best, slippagePpm) })], how);
+    },
+  };
+}
+
+/** True for an order that may trade at once, which others could front-run. */
+function mayTake(operation: Operation): boolean {
+  if (operation.kind !== MARKET_OPERATION_KINDS.place) return false;
+  const decoded = decodeMarketOperation(operation);
+  return decoded?.type === "place" && decoded.mode !== "postOnly";
+}

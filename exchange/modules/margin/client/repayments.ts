@@ -1,0 +1,109 @@
+/** After a wrong index: who lost what (X284), and the repayment from an insurance fund (X283). */
+
+import { formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
+import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
+import type { OperationOptions } from "../../../../client/modules/interface.ts";
+import { idOf } from "../../../../client/modules/session.ts";
+import { type MarketName, SEND_KEYS } from "../../../client/markets/context.ts";
+import { governAll } from "../../venue/client/govern.ts";
+import type { AnnounceResult } from "../../venue/client/index.ts";
+import { encodePayments, PAYMENTS_MAX, type Payment } from "../wire/repayments.ts";
+import { grainsOf, type MarginContext, subaccountOf } from "./context.ts";
+import { type LossesView, type LossQuery, readLosses } from "./losses.ts";
+
+/** So many fit into one transaction, and take half of a key's announcements. */
+const ACCOUNTS_MAX = 32 * PAYMENTS_MAX;
+
+export interface Repayment {
+  /** The perpetual whose fund pays. */
+  readonly market: MarketName;
+  readonly payments: readonly { readonly owner: string; readonly subaccount: number; readonly amount: string }[];
+  /** Also pays accounts that were repaid another amount before. Default: such a row is refused. */
+  readonly allowRepaid?: boolean | undefined;
+}
+
+export interface RepaymentsClient {
+  /** What each account lost or gained between two heights, against the true prices. */
+  losses(query: LossQuery): Promise<LossesView>;
+  /** The most that a perpetual's insurance fund can repay now. */
+  repayable(market: MarketName): Promise<string>;
+  /** For a key of the venue: pays up to 768 margin accounts from an insurance fund, or announces that, 24 in each announcement.
+   *  The chain makes no payment twice. `total` is without those that it has made, which `skipped` counts. */
+  repay(repayment: Repayment & OperationOptions): Promise<AnnounceResult & { readonly total: string; readonly skipped: number }>;
+}
+
+export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
+  async function fundOf(name: MarketName) {
+    const { market, quote, symbol } = (await context.contract(name)).market;
+    const { value } = orThrow(await context.module.repayable({ market }), { what: "The insurance fund could not be read" });
+    return { market, quote, symbol, repayable: value?.grains ?? 0 };
+  }
+  return {
+    losses: (query) => readLosses(context, query),
+    repayable: (name) => fundOf(name).then(({ quote, repayable }) => formatGrains(quote, repayable)),
+    async repay(request) {
+      checkKeys(
+        request,
+        ["market", "payments", "allowRepaid", ...SEND_KEYS],
+        'repay({ market: "BTC-PERP", payments: [{ owner, subaccount, amount }] })',
+      );
+      const { market: name, payments: given, allowRepaid, ...how } = request;
+      if ((await context.version()) === 1) throw inputError("A repayment needs version 2 of margin. Bring the chain up to date first.");
+      const { market, quote, symbol, repayable } = await fundOf(name);
+      const payments = await paymentsOf(context, given, quote);
+      const open = await unpaidOf(context, payments, { quote, allowRepaid });
+      if (open.size === 0)
+        throw inputError("These payments were made already. To make one again on purpose, change its amount and add --allow-repaid.");
+      const grains = [...open].reduce((sum, payment) => sum + BigInt(payment.grains), 0n);
+      const total = formatGrains(quote, grains);
+      if (grains > repayable)
+        throw inputError(`The payments add up to ${total}, and the fund of ${symbol} can repay ${formatGrains(quote, repayable)} now.`);
+      // A list keeps its paid rows, since the chain knows what it paid before version 5 only by the bytes of whole lists.
+      const operations = Array.from({ length: Math.ceil(payments.length / PAYMENTS_MAX) }, (_, index) => index * PAYMENTS_MAX)
+        .map((first) => payments.slice(first, first + PAYMENTS_MAX))
+        .filter((list) => list.some((payment) => open.has(payment)))
+        .map((list) => context.module.operations.repayFromFund({ market, asset: quote.asset, payments: encodePayments(list) }));
+      return { ...(await governAll(context.client, operations, how)), total, skipped: payments.length - open.size };
+    },
+  };
+}
+
+async function unpaidOf(
+  context: MarginContext,
+  payments: readonly Payment[],
+  { quote, allowRepaid }: Pick<Repayment, "allowRepaid"> & { readonly quote: TradedAsset },
+): Promise<ReadonlySet<Payment>> {
+  const unpaid = new Set(payments);
+  if ((await context.version()) < 5) return unpaid;
+  const { repayments } = context.module;
+  const reading = { what: "Earlier repayments could not be read" };
+  for (const payment of payments) {
+    const { owner, subaccount } = payment;
+    const [earlier] = orThrow(await repayments.list({ prefix: { owner, subaccount }, count: 1 }), reading).value.entries;
+    if (earlier === undefined) continue;
+    if (orThrow(await repayments.get(payment), reading).value !== undefined) unpaid.delete(payment);
+    else if (allowRepaid !== true)
+      throw inputError(
+        `Subaccount ${subaccount} of ${owner} was repaid ${formatGrains(quote, earlier.key.grains)} before. Remove its row. ` +
+          "To pay the row on top of that, add --allow-repaid, or allowRepaid: true in the SDK.",
+      );
+  }
+  return unpaid;
+}
+
+async function paymentsOf(context: MarginContext, given: Repayment["payments"], quote: TradedAsset): Promise<readonly Payment[]> {
+  if (!Array.isArray(given) || given.length === 0 || given.length > ACCOUNTS_MAX)
+    throw inputError(`Give 1 to ${ACCOUNTS_MAX} payments at a time.`);
+  const payments = new Map<string, Payment>();
+  for (const payment of given) {
+    checkKeys(payment, ["owner", "subaccount", "amount"], '{ owner, subaccount: 1, amount: "250" }');
+    const id = { owner: idOf(payment.owner, "owner"), subaccount: subaccountOf(payment.subaccount, "subaccount") };
+    const name = `subaccount ${id.subaccount} of ${id.owner}`;
+    if (payments.has(name)) throw inputError(`There are two payments to ${name}.`);
+    payments.set(name, { ...id, grains: grainsOf(quote, payment.amount, `amount for ${name}`) });
+    // The chain would skip it.
+    if ((await context.health(id))?.asset !== quote.asset) throw inputError(`There is no margin account in ${quote.symbol} at ${name}.`);
+  }
+  // The chain knows a list that it has paid by its bytes, so the order of the rows must not matter.
+  return [...payments.keys()].sort().map((name) => payments.get(name) as Payment);
+}

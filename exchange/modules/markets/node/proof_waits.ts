@@ -1,0 +1,50 @@
+/** CL31: holds requests for proofs until a certified state includes their block. */
+
+import type { ServiceContext } from "../../../../node/modules/service.ts";
+import type { FastChoice } from "../../../../types/rpc/values.ts";
+
+export interface ProofWait extends FastChoice {
+  readonly height: number;
+  readonly waitMs: number;
+  readonly signal: AbortSignal;
+}
+
+export interface ProofWaits {
+  /** Resolves when the state is there, after `waitMs`, or on abort. Undefined if it is there already, or if too many wait. */
+  wait(wanted: ProofWait): Promise<void> | undefined;
+  /** Call it when the certified state may have advanced. */
+  noteFinal(): void;
+  stop(): void;
+}
+
+/** With the waits for results and for certificates, this leaves a node connections for other requests. */
+const PROOF_WAITS_MAX = 256;
+
+export function createProofWaits({ certified, noteProofAwaited }: Pick<ServiceContext, "certified" | "noteProofAwaited">): ProofWaits {
+  const waiting = new Map<() => void, ProofWait>();
+  const isCertified = (wanted: ProofWait): boolean => (certified(wanted)?.frozen.height ?? 0) >= wanted.height;
+  return {
+    wait(wanted) {
+      const { waitMs, signal } = wanted;
+      noteProofAwaited?.();
+      if (isCertified(wanted) || signal.aborted || waiting.size >= PROOF_WAITS_MAX) return undefined;
+      return new Promise((resolve) => {
+        const finish = (): void => {
+          waiting.delete(finish);
+          clearTimeout(deadline);
+          signal.removeEventListener("abort", finish);
+          resolve();
+        };
+        const deadline = setTimeout(finish, waitMs);
+        signal.addEventListener("abort", finish);
+        waiting.set(finish, wanted);
+      });
+    },
+    noteFinal() {
+      for (const [finish, wanted] of waiting) if (isCertified(wanted)) finish();
+    },
+    stop() {
+      for (const finish of waiting.keys()) finish();
+    },
+  };
+}

@@ -1,0 +1,23 @@
+/** The declaration of the markets module: order books with subaccounts (exchange/modules/markets/SPEC.md). Declarations that need it stand in types/. */
+
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { MARKET_CODES } from "./codes.ts";
+import { MARKET_OPERATION_KINDS } from "./market_operation.ts";
+
+export const markets = defineModule({
+  id: 1,
+  name: "markets",
+  version: 1,
+  maturity: "stable",
+  gas: { subaccountClose: 32 },
+  legacy: {
+    versionLatest: 2,
+    serviceVersion: 2,
+    field: "markets",
+    keepsHistory: true,
+    operationKinds: Object.values(MARKET_OPERATION_KINDS),
+    operationNames: MARKET_OPERATION_KINDS,
+    transactionKinds: [],
+    codes: MARKET_CODES,
+  },
+});

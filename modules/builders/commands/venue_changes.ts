@@ -1,8 +1,0 @@
-/** UP15: compares the builders of a venue file with a chain, whose genesis or whose plan has their bond. */
-
-import { type Compare, compareParameters } from "../../../node/cli/venue_changes.ts";
-
-export const compare: Compare = async (context) => {
-  const bondMin = context.chain.genesis.parameters.builderBondMin;
-  return compareParameters(context, { present: bondMin === 0n ? undefined : { bondMin } });
-};

@@ -1,3 +1,0 @@
-/** The declaration of the markets module: order books with subaccounts (SPEC.md). Its wire types are in types/markets/. */
-
-export { markets } from "../../types/markets/declaration.ts";

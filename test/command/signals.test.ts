@@ -1,0 +1,64 @@
+/** A debugger that is open before our first line runs. `test/node/hostile_input.test.ts` sends the signals to a running validator. */
+
+import { execFileSync, spawnSync } from "node:child_process";
+import { realpathSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { findRuntime, PROJECT_ROOT } from "../../command/runtimes.ts";
+
+const node = findRuntime("node")?.executable;
+const SIGNALS = new URL("../../command/signals.ts", import.meta.url).href;
+
+function run(flags: readonly string[], before: string): string {
+  const script = `const inspector = await import("node:inspector"); ${before};
+    const wasClosed = await (await import("${SIGNALS}")).closeUnaskedDebugger();
+    process.stdout.write(\`closed \${wasClosed}, open \${inspector.url() !== undefined}\`);`;
+  return execFileSync(node ?? "", [...flags, "--input-type=module"], { input: script, encoding: "utf8", stdio: "pipe" });
+}
+
+t.test(
+  "Z5: closeUnaskedDebugger closes a debugger that no flag asked for, and no other",
+  { skip: node === undefined && "no Node" },
+  async (t) => {
+    t.equal(run([], 'inspector.open(0, "127.0.0.1")'), "closed true, open false");
+    t.equal(run(["--inspect=127.0.0.1:0"], ""), "closed false, open true");
+    t.equal(run([], ""), "closed false, open false");
+  },
+);
+
+const deno = findRuntime("deno")?.executable;
+
+const ENTRY = new URL("../../scripts/entries/node.ts", import.meta.url).href;
+const START = `import("${ENTRY}").then(({ startNode }) => startNode({ config: "absent.json" })).catch(({ message }) => console.log(message))`;
+const onDeno = (ffi: readonly string[], ...args: readonly string[]) =>
+  spawnSync(deno, ["run", "--no-prompt", "--allow-read", "--allow-env", "--allow-sys", ...ffi, ...args], {
+    cwd: PROJECT_ROOT,
+    encoding: "utf8",
+    input: START,
+  });
+
+t.test(
+  "Z5: on Deno, no program with keys starts unless it can disable the debugger",
+  { skip: deno === undefined && "no Deno" },
+  async (t) => {
+    const narrow = [`--allow-ffi=${realpathSync(join(PROJECT_ROOT, "node_modules"))}`];
+    const refusal = /^Sealstone cannot keep SIGUSR1 from opening a debugger.* Give Deno --allow-ffi without a list of paths\.\n$/;
+    for (const entry of ["validator", "builder", "signer", "sealstone"])
+      t.match(onDeno(narrow, `scripts/${entry}.ts`, "--help"), { status: 2, stderr: refusal }, entry);
+    t.match(onDeno(narrow, "-").stdout, refusal, "startNode");
+    t.equal(onDeno(["--allow-ffi"], "scripts/signer.ts", "--help").status, 0);
+    const stderr = /^Sealstone needs more permissions, but Deno has refused one \(Requires ffi access/;
+    t.match(onDeno([], "scripts/signer.ts", "--help"), { status: 2, stderr }, "a missing permission is named");
+  },
+);
+
+t.test(
+  "Z5: startNode on a worker thread of Node needs the flag that disables the debugger",
+  { skip: node === undefined && "no Node" },
+  async (t) => {
+    const program = `new (require("node:worker_threads").Worker)(${JSON.stringify(START)}, { eval: true })`;
+    const printed = (...flags: readonly string[]) => execFileSync(node, [...flags, "--eval", program], { encoding: "utf8" });
+    t.match(printed(), "start Node with --disable-sigusr1");
+    t.match(printed("--disable-sigusr1"), "absent.json does not exist");
+  },
+);
