@@ -7,12 +7,12 @@ import { pinPrebuild } from "../command/prebuild.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
 import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, type Runtime } from "../command/runtimes.ts";
 import { readMutants } from "../simulator/mutants/table.ts";
-import { type Ranking, rankingOf } from "./gate/affected.ts";
+import { rankingOf, urgencyOf } from "./gate/affected.ts";
 import { MUTANT_CASES } from "./gate/affected_mutants.ts";
 import { baseOf, changedPaths, turnOf } from "./gate/checkout.ts";
 import { listChecks } from "./gate/checks.ts";
 import { GATE_FOLDER, noteTiming, readDurations, recordDurations } from "./gate/durations.ts";
-import { readImporters } from "./gate/importers.ts";
+import { type Importers, readImporters } from "./gate/importers.ts";
 import type { Job } from "./gate/jobs.ts";
 import { type Options, RUNTIMES, readTestOptions, USAGE } from "./gate/options.ts";
 import { endAllProcesses } from "./gate/processes.ts";
@@ -117,17 +117,17 @@ async function runJobs({ jobs, budget }: Plan, options: Options, progress?: Prog
 /** Tasks named in `done` are left out. */
 function planRun(catalogue: Catalogue, options: Options, done: ReadonlySet<string>): Plan {
   const { changed, budgetSeconds: seconds, turn, workers } = options;
-  const rank = (paths: readonly string[]): Ranking => rankingOf(paths, readImporters(PROJECT_ROOT, [...catalogue.files, MUTANT_CASES]));
+  const importers = (): Importers => readImporters(PROJECT_ROOT, [...catalogue.files, MUTANT_CASES]);
   if (changed !== undefined) {
     const base = baseOf(PROJECT_ROOT, changed.since);
     const paths = changedPaths(PROJECT_ROOT, base);
-    const jobs = selectAffected(catalogue, options, rank(paths));
+    const jobs = selectAffected(catalogue, options, rankingOf(paths, importers()));
     print(`${paths.length} files have changed since ${base}, and can affect ${namesOf(jobs).length} tasks`);
     return { jobs, budget: undefined };
   }
   const jobs = selectJobs(catalogue, options, done);
   if (seconds === undefined || turn === undefined) return { jobs, budget: undefined };
-  const ranking = rank(changedPaths(PROJECT_ROOT));
+  const ranking = urgencyOf(changedPaths(PROJECT_ROOT), importers());
   return {
     jobs: [...jobs, ...selectAffectedMutants(catalogue, options, ranking)],
     budget: { seconds, rotationSecondsMin: Math.min(seconds, ROTATION_SECONDS_MIN), cores: workers.count, turn, ranking },

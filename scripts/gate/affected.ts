@@ -1,7 +1,7 @@
 /** Which test files, pages and planted bugs a change can affect, by folder and by static imports. Pure. */
 
 import { basename, dirname } from "node:path";
-import { MODULE_FOLDERS } from "../../command/mirror.ts";
+import { isOfExchange, MODULE_FOLDERS } from "../../command/mirror.ts";
 import { modulesOfPage } from "../docs/maturity.ts";
 import { type Importers, withImporters } from "./importers.ts";
 
@@ -24,7 +24,7 @@ const CHAOS_COMMAND_FOLDERS = ["scripts/chaos/", "testnet/scenarios/", "testnet/
 /** By the start of a changed path: the folders whose tests reach it without a static import, as a lazy import, a data file or a command. */
 const INDIRECT_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   "modules/": ["simulator/combined/", "released/"],
-  "exchange/modules/": ["simulator/combined/", "released/"],
+  "exchange/modules/": ["exchange/modules/", "exchange/released/"],
   "chaos/scenario/": ["chaos/scenario/", ...CHAOS_COMMAND_FOLDERS],
   "chaos/faults/": CHAOS_COMMAND_FOLDERS,
   "chaos/checks/": ["chaos/verdict/", ...CHAOS_COMMAND_FOLDERS],
@@ -32,8 +32,29 @@ const INDIRECT_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   "testnet/scenarios/": CHAOS_COMMAND_FOLDERS,
 };
 
-/** Ranks a changed file first, then one about a changed folder, each in the order of `changed`, then one that imports a changed file. */
+/** A change of the exchange affects only the exchange's tasks, and pages. Some tests of the cluster import the exchange for a realistic
+ *  chain, but they are not about it. */
 export function rankingOf(changed: readonly string[], importers: Importers): Ranking {
+  return byPart(changed, importers, changed);
+}
+
+/** For a run with a budget. There a change of the cluster does not bring the exchange's tasks forward either, since the cluster's go first. */
+export function urgencyOf(changed: readonly string[], importers: Importers): Ranking {
+  return byPart(changed, importers, changed.filter(isOfExchange));
+}
+
+function byPart(changed: readonly string[], importers: Importers, forExchange: readonly string[]): Ranking {
+  const ofCluster = changed.filter((path) => !isOfExchange(path));
+  const [page, cluster, exchange] = [changed, ofCluster, forExchange].map((paths) => ranksOf(paths, importers));
+  const rank = (path: string): number => {
+    const ranks = path.endsWith(".md") ? page : isOfExchange(path) ? exchange : cluster;
+    return Math.min(...keysOf(path).map((key) => ranks?.get(key) ?? Number.POSITIVE_INFINITY));
+  };
+  return (paths) => Math.min(...paths.map(rank));
+}
+
+/** Ranks a changed file first, then one about a changed folder, each in the order of `changed`, then one that imports a changed file. */
+function ranksOf(changed: readonly string[], importers: Importers): ReadonlyMap<string, number> {
   const sources = changed.filter((path) => !path.endsWith(".md"));
   const keys = [
     ...changed,
@@ -44,8 +65,7 @@ export function rankingOf(changed: readonly string[], importers: Importers): Ran
       .filter(([, folders]) => folders.some((folder) => sources.some((path) => path.startsWith(`${folder}/`))))
       .map(([section]) => `${section}/*.md`),
   ];
-  const ranks = new Map([...new Set(keys)].map((key, rank) => [key, rank]));
-  return (paths) => Math.min(...paths.flatMap(keysOf).map((key) => ranks.get(key) ?? Number.POSITIVE_INFINITY));
+  return new Map([...new Set(keys)].map((key, rank) => [key, rank]));
 }
 
 function keysOf(path: string): string[] {

@@ -48,7 +48,7 @@ const SUBJECTS = {
   package: ["package.json", "cli/", "exchange/cli/", "scripts/entries/", "scripts/package/"],
   site: ["docs/.vitepress/", "scripts/docs/site/"],
   clients: ["client/", "exchange/client/", "exchange/integrations/orders/", "exchange/scripts/clients/"],
-  allModules: ["chaos/combined/", "simulator/combined/", "simulator/costs/"],
+  allModules: ["chaos/combined/", "simulator/combined/", "simulator/costs/", "exchange/modules/"],
   speed: ["chaos/speed/", "consensus/", "engine/mempool/", "node/ingress/"],
   processes: ["p2p/", "testnet/scenarios/"],
   deno: ["deno.lock", "p2p/transport/listeners.ts", "testnet/network/loopback.ts"],

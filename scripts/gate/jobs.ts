@@ -1,5 +1,6 @@
 /** A task is a check, or a test file on a runtime. A job is what one process runs: one task, or a batch of files. */
 
+import { isOfExchange } from "../../command/mirror.ts";
 import type { Runtime, RuntimeName } from "../../command/runtimes.ts";
 import type { Check } from "./checks.ts";
 import type { Durations } from "./durations.ts";
@@ -88,6 +89,9 @@ export const isExclusive = ({ work }: Job): boolean => work.type === "check" && 
 /** Planted bugs rotate in slices of their own, so those that a change has selected are not on the ring. */
 export const isOnRing = ({ rotatesAs, work }: Job): boolean =>
   rotatesAs.length > 0 && (work.type !== "check" || work.check.group !== "mutants");
+
+/** A run with a budget reaches the exchange's test files only after all of the cluster's, unless the exchange has changed. */
+export const isOnSecondRing = (job: Job): boolean => job.work.type === "files" && job.rotatesAs.some(isOfExchange);
 
 export const secondsOf = (parts: readonly { readonly seconds: number }[]): number => parts.reduce((sum, { seconds }) => sum + seconds, 0);
 

@@ -35,7 +35,8 @@ export function describeRotation(jobs: readonly Job[], turn: number, started: Re
   const left = rotated.filter((job) => !started.has(job)).flatMap(({ tasks }) => tasks);
   const runs = runsToCover(rotated, turn, started);
   const minutes = (secondsOf(left) / 60).toFixed(0);
-  const cover = runs === undefined ? "the rotation had no time" : `at this rate ${runs} runs on consecutive commits cover everything`;
+  const cover =
+    runs === undefined ? "the rotation had no time" : `at this rate ${runs} runs on consecutive commits cover all but the exchange's files`;
   const ran = `turn ${turn} of the rotation ran ${all.length - left.length} of ${all.length} tasks`;
   if (left.length === 0) return [ran];
   return [...left.map(({ name }) => `left out  ${name}`).sort(), `${ran} and left out ${left.length}, of ${minutes} minutes; ${cover}`];

@@ -6,7 +6,7 @@
 
 import { createHash } from "node:crypto";
 import type { Ranking } from "./affected.ts";
-import { isOnRing, type Job, secondsOf } from "./jobs.ts";
+import { isOnRing, isOnSecondRing, type Job, secondsOf } from "./jobs.ts";
 
 export interface Rotation {
   readonly jobs: readonly Job[];
@@ -22,13 +22,14 @@ const CHANGED_SECONDS_MIN = 600;
 const STEP = 1 / (5 + (Math.sqrt(5) - 1) / 2);
 const RUNS_MAX = 1_000;
 
-/** First the jobs that a change can affect, the nearest first, then the rest of the ring. */
+/** First the jobs that a change can affect, the nearest first, then the rest of the ring, then that of the exchange's. */
 export function orderOf({ jobs, turn, ranking, capacitySeconds }: Rotation): Job[] {
-  const ring = ringFrom(jobs.filter(isOnRing), turn);
+  const ring = ringFrom(jobs.filter(isOnFirstRing), turn);
+  const secondRing = ringFrom(jobs.filter(isOnSecondRing), turn);
   const ranks = new Map(jobs.map((job) => [job, ranking(job.rotatesAs)]));
   const rank = (job: Job): number => ranks.get(job) ?? Number.POSITIVE_INFINITY;
   // Among equals, those go first that the ring would reach last.
-  const candidates = [...new Set([...ring.toReversed(), ...jobs])].filter((job) => Number.isFinite(rank(job)));
+  const candidates = [...new Set([...ring.toReversed(), ...secondRing, ...jobs])].filter((job) => Number.isFinite(rank(job)));
   const first = new Set<Job>();
   const longestSeconds = Math.max(0, ...ring.map(({ seconds }) => seconds));
   // The turn starts inside the ring's first job, and ends before a job that does not fit.
@@ -40,8 +41,10 @@ export function orderOf({ jobs, turn, ranking, capacitySeconds }: Rotation): Job
     restSeconds -= job.seconds;
     first.add(job);
   }
-  return [...first, ...ring.filter((job) => !first.has(job))];
+  return [...first, ...[...ring, ...secondRing].filter((job) => !first.has(job))];
 }
+
+const isOnFirstRing = (job: Job): boolean => isOnRing(job) && !isOnSecondRing(job);
 
 /** The ring, from the job in which this turn starts. The order is that of a hash, so that every run samples all folders. */
 function ringFrom(jobs: readonly Job[], turn: number): Job[] {
@@ -55,9 +58,9 @@ function ringFrom(jobs: readonly Job[], turn: number): Job[] {
   return [...ring.slice(start), ...ring.slice(0, start)];
 }
 
-/** How many consecutive turns cover every job, if each gets as far on the ring as this one did. Undefined if it got nowhere. */
+/** How many consecutive turns cover every job of the first ring, if each gets as far on the ring as this one did. Undefined if it got nowhere. */
 export function runsToCover(jobs: readonly Job[], turn: number, started: ReadonlySet<Job>): number | undefined {
-  const ring = ringFrom(jobs, turn);
+  const ring = ringFrom(jobs.filter(isOnFirstRing), turn);
   const end = ring.findIndex((job) => !started.has(job));
   if (end === -1) return 1;
   const share = secondsOf(ring.slice(0, end)) / secondsOf(ring);

@@ -1,7 +1,7 @@
 /** Hands out jobs: all of them, or as many as fit a budget. Pure: the time comes in as an argument. */
 
 import type { Ranking } from "./affected.ts";
-import { isExclusive, type Job, longestFirst, secondsOf } from "./jobs.ts";
+import { isExclusive, isOnSecondRing, type Job, longestFirst, secondsOf } from "./jobs.ts";
 import { orderOf } from "./rotation.ts";
 
 export interface Budget {
@@ -58,8 +58,12 @@ export function createSchedule(jobs: readonly Job[], budget: Budget | undefined)
       const startSeconds = isExclusive(job) ? Math.max(nowSeconds, busySeconds) : nowSeconds;
       return startSeconds + expectedSeconds <= endSeconds + Math.min(expectedSeconds / 2, LATE_SECONDS_MAX);
     }
-    const index = rotation.queue.findIndex(fits);
-    return index === -1 ? undefined : rotation.queue.splice(index, 1)[0];
+    // The cluster's files that no longer fit keep the second ring from starting.
+    const { queue } = rotation;
+    const isClusterDone = !queue.some((job) => job.work.type === "files" && !isOnSecondRing(job));
+    const isDue = (job: Job): boolean => isClusterDone || !isOnSecondRing(job) || Number.isFinite(ranking(job.rotatesAs));
+    const index = queue.findIndex((job) => isDue(job) && fits(job));
+    return index === -1 ? undefined : queue.splice(index, 1)[0];
   }
 
   return {

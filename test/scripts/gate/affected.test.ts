@@ -36,7 +36,8 @@ t.test("selectAffected: a change where a bug is planted selects that bug, and th
   t.ok(oneOfEachClass.length >= 10);
   for (const { name, file, test } of oneOfEachClass) {
     const jobs = jobsAfter(file);
-    t.ok(namesOf(jobs).includes(`node ${test}`), `${name}: ${file} selects ${test}`);
+    const isSelected = test.startsWith("exchange/") || !file.startsWith("exchange/");
+    t.equal(namesOf(jobs).includes(`node ${test}`), isSelected, `${name}: ${file} and ${test}`);
     t.ok(
       jobs.some(({ work }) => work.check?.args.includes(name)),
       name,
@@ -52,6 +53,17 @@ t.test("selectAffected: a module's change leaves out the tests of others, and a 
     [],
   );
   t.strictSame(jobsAfter("exchange/modules/custody/SPEC.md"), []);
+});
+
+t.test("selectAffected: a change of the exchange alone selects no test or planted bug of the cluster", async (t) => {
+  const changed = ["exchange/types/markets/market_event.ts", "exchange/modules/margin/api.ts", "exchange/client/markets/orders.ts"];
+  const jobs = jobsAfter(...changed);
+  t.ok(jobs.length > 100);
+  t.strictSame(
+    jobs.filter(({ rotatesAs, work }) => !(work.files ?? rotatesAs).some((path) => path.startsWith("exchange/"))).map(({ tasks }) => tasks),
+    [],
+  );
+  t.ok(namesOf(jobsAfter("ledger/ledger.ts")).some((name) => name.startsWith("node exchange/")));
 });
 
 t.test("selectAffected: a change of the chaos command or of a scenario selects the tests that run them as processes", async (t) => {

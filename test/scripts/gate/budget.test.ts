@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import t from "tap";
-import { rankingOf } from "../../../scripts/gate/affected.ts";
+import { rankingOf, urgencyOf } from "../../../scripts/gate/affected.ts";
 import { listChecks } from "../../../scripts/gate/checks.ts";
 import { readDurations } from "../../../scripts/gate/durations.ts";
 import { secondsOf } from "../../../scripts/gate/jobs.ts";
@@ -51,6 +51,7 @@ function simulateCi({ turn, slowdown, ranking }) {
   return { names: new Set(namesOf([...quick.started, ...long.started])), minutes: (usedSeconds + long.seconds) / 60 };
 }
 
+const isOfExchangeFile = (name) => /^(node|deno) exchange\//.test(name);
 const turnsFrom = (first, count) => Array.from({ length: count }, (_, index) => first + index);
 /** The short files, those of consensus and the engine, and the checks of format, house rules and types. */
 const IN_EVERY_RUN = [
@@ -85,16 +86,31 @@ t.test(".ci/run: it gives up, and reports, before CI stops it after 90 minutes",
 });
 
 for (const [changed, ranking] of Object.entries(RANKINGS)) {
-  t.test(`.ci/run: ${changed} has changed, any 6 turns in a row at the recorded speed run every file, page and check`, async (t) => {
-    const runs = turnsFrom(3_249, 34).map((turn) => simulateCi({ turn, slowdown: 1, ranking }));
-    const all = [...files.map((file) => `node ${file}`), ...namesOf(LONG)];
-    const leftOut = turnsFrom(0, runs.length - 5).flatMap((first) => {
-      const six = runs.slice(first, first + 6);
-      return all.filter((name) => !six.some(({ names }) => names.has(name)));
-    });
-    t.strictSame(leftOut, [], "if this fails, make tests faster");
-  });
+  t.test(
+    `.ci/run: ${changed} has changed, any 6 turns in a row at the recorded speed run every page and check, and the cluster's files`,
+    async (t) => {
+      const runs = turnsFrom(3_249, 34).map((turn) => simulateCi({ turn, slowdown: 1, ranking }));
+      const all = [...files.map((file) => `node ${file}`), ...namesOf(LONG)].filter((name) => !isOfExchangeFile(name));
+      const leftOut = turnsFrom(0, runs.length - 5).flatMap((first) => {
+        const six = runs.slice(first, first + 6);
+        return all.filter((name) => !six.some(({ names }) => names.has(name)));
+      });
+      t.strictSame(leftOut, [], "if this fails, make tests faster");
+    },
+  );
 }
+
+t.test(".ci/run: a rotating file of the exchange runs only after all of the cluster's, or if the exchange has changed", async (t) => {
+  const rotating = namesOf(LONG.filter((job) => isRotated(job) && job.work.type === "files"));
+  const ranOf = (slowdown, changed) => {
+    const { names } = simulateCi({ turn: 7, slowdown, ranking: urgencyOf(changed, new Map()) });
+    const left = rotating.filter((name) => !names.has(name) && !isOfExchangeFile(name));
+    return { isClusterDone: left.length === 0, ofExchange: rotating.filter((name) => names.has(name) && isOfExchangeFile(name)) };
+  };
+  t.strictSame(ranOf(1, ["modules/fees/state/index.ts"]), { isClusterDone: false, ofExchange: [] });
+  t.match(ranOf(0.35, []), { isClusterDone: true, ofExchange: [/exchange/] });
+  t.match(ranOf(1, ["exchange/modules/lending/state/index.ts"]).ofExchange, [/lending/]);
+});
 
 t.test(".ci/run: changed files that rotate still run, on slow cores too", async (t) => {
   const rotated = jobsFor(["--long", "--only", "node"]).filter((job) => isRotated(job) && job.seconds <= 10);

@@ -110,6 +110,12 @@ t.test(".ci/run: a test fails and a gate breaks off, both count as failures", { 
   );
 });
 
+t.test(".ci/run: it fetches the public vectors before the tests, and says so if it could not", { skip }, async (t) => {
+  const { status, lines, calls } = machineWith(t)({ FAILING: "vectors" });
+  t.strictSame([status, calls[1], lines.at(-1)], [0, "npm run vectors", "5 passed, 0 failed, 1 skipped"]);
+  t.match(lines[1], /^could not fetch all public vectors, so their tests are skipped: no route$/);
+});
+
 t.test(".ci/run: `npm ci` fails, nothing else runs", { skip }, async (t) => {
   const { status, calls } = machineWith(t)({ FAILING: "--no-audit" });
   t.strictSame([status, calls.length], [7, 1]);
