@@ -15,7 +15,7 @@ import { readGenesis } from "../../node/config/genesis_file.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { kubernetesFiles } from "../../testnet/export/kubernetes.ts";
 import { areBlocksData } from "../../testnet/export/parts.ts";
-import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 
 t.setTimeout(240_000);

@@ -18,7 +18,7 @@ import { createSocketLink } from "../../exchange/modules/channels/client/socket_
 import { MODULES } from "../../modules/index.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { toHex } from "../../types/bytes.ts";
-import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../support/local_nodes.ts";
 import { createNativeClient } from "../support/native_client.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 

@@ -12,7 +12,7 @@ import { writeNetworkFiles } from "../../testnet/network/network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
 import { createFolder } from "../applications/folder.ts";
-import { jsonOf, startLocal, until } from "../released/local_nodes.ts";
+import { jsonOf, startLocal, until } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 

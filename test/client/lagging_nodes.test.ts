@@ -4,7 +4,7 @@
 import t from "tap";
 import { envelopeOf } from "../../client/follow.ts";
 import { createClient, createRpc, createTrader, type Fetch, placeOrder, transfer } from "../../client/index.ts";
-import { jsonOf, until } from "../released/local_nodes.ts";
+import { jsonOf, until } from "../support/local_nodes.ts";
 import { startShopChain } from "../support/shop_chain.ts";
 
 t.setTimeout(240_000);

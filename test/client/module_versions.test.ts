@@ -13,7 +13,7 @@ import { declarationToJson } from "../../types/modules/declaration_json.ts";
 import { t as fields } from "../../types/schema/index.ts";
 import { createFolder } from "../applications/folder.ts";
 import { FIRST, firstJars, jars } from "../ledger/modules/jars.ts";
-import { until } from "../released/local_nodes.ts";
+import { until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { startShopChain } from "../support/shop_chain.ts";
 

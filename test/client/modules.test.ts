@@ -4,7 +4,7 @@ import t from "tap";
 import { type ChainId, createClient, createGateway, type Fetch, transfer } from "../../client/index.ts";
 import { application as names } from "../../examples/names.ts";
 import { FEE_ASSET } from "../../testnet/network/parameters.ts";
-import { jsonOf, until } from "../released/local_nodes.ts";
+import { jsonOf, until } from "../support/local_nodes.ts";
 import { shop as api, application as secondVersion } from "../support/shop_application.ts";
 import { startShopChain } from "../support/shop_chain.ts";
 

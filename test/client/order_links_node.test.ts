@@ -16,8 +16,8 @@ import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
-import { until } from "../released/local_nodes.ts";
 import { openLink } from "../support/link_client.ts";
+import { until } from "../support/local_nodes.ts";
 import { startShopChain } from "../support/shop_chain.ts";
 
 t.setTimeout(240_000);

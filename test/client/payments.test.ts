@@ -22,7 +22,7 @@ import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 import { symbols } from "../../types/assets/symbols.ts";
 import { toHex } from "../../types/bytes.ts";
-import { jsonOf, until } from "../released/local_nodes.ts";
+import { jsonOf, until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { startShopChain } from "../support/shop_chain.ts";
 

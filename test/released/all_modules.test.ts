@@ -7,9 +7,9 @@ import t, { type Test } from "tap";
 import * as today from "../../client/index.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { fromHex } from "../../types/bytes.ts";
+import { blockOfAll, jsonOf, type LocalNode, startLocal, until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { unpack } from "./archive.ts";
-import { blockOfAll, jsonOf, type LocalNode, startLocal, until } from "./local_nodes.ts";
 import { FEE_ASSET, moveToFreePorts } from "./released_network.ts";
 import { loadReleasedSdk, skipWithout, skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
 

@@ -10,9 +10,9 @@ import { genesisSchema, genesisToJson, readGenesis } from "../../node/config/gen
 import { genesisTemplateSchema } from "../../node/config/genesis_template.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { parseTwinsScenario } from "../../simulator/twins/scenario.ts";
+import { said } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 import type { Listing } from "./comparison.ts";
-import { said } from "./local_nodes.ts";
 
 const readJson = (file: string): unknown => JSON.parse(readFileSync(file, "utf8"));
 

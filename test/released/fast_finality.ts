@@ -3,7 +3,7 @@
 import type { Test } from "tap";
 import * as today from "../../client/index.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
-import { until } from "./local_nodes.ts";
+import { until } from "../support/local_nodes.ts";
 import { FEE_ASSET } from "./released_network.ts";
 
 const kindOf = (shown) => shown && certificateCodec.decode(shown.certificate).value.ballot.kind;

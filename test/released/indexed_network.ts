@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Test } from "tap";
 import { createClient } from "../../client/index.ts";
+import { blockOfAll, type LocalNode, startLocal, until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
-import { blockOfAll, type LocalNode, startLocal, until } from "./local_nodes.ts";
 import { moveToFreePorts } from "./released_network.ts";
 
 export const configOf = (directory: string, index: number): string => join(directory, `v${index}`, "config.json");

@@ -17,7 +17,7 @@ import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
-import { addToJson, jsonOf, type LocalNode, makeKeys, said, startLocal, until } from "./local_nodes.ts";
+import { addToJson, jsonOf, type LocalNode, makeKeys, said, startLocal, until } from "../support/local_nodes.ts";
 import { FEE_ASSET, openRelease } from "./released_network.ts";
 
 t.setTimeout(240_000);

@@ -7,9 +7,9 @@ import t, { type Test } from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
 import { accountFromSeed } from "../../client/index.ts";
 import { fromHex } from "../../types/bytes.ts";
+import { blockOfAll, jsonOf, type LocalNode } from "../support/local_nodes.ts";
 import { unpack } from "./archive.ts";
 import { accountsOf, configOf, continueIndex, payAndIndex, startThree } from "./indexed_network.ts";
-import { blockOfAll, jsonOf, type LocalNode } from "./local_nodes.ts";
 import { skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
 import { startAlone } from "./replayed_nodes.ts";
 

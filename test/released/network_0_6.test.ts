@@ -1,9 +1,9 @@
 /** RV6: a network of release 0.6.0 executes its blocks again, to that release's roots, and its index continues. */
 
 import t from "tap";
+import { blockOfAll, jsonOf } from "../support/local_nodes.ts";
 import { unpack } from "./archive.ts";
 import { accountsOf, payAndIndex, startThree } from "./indexed_network.ts";
-import { blockOfAll, jsonOf } from "./local_nodes.ts";
 import { temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(900_000);

@@ -13,8 +13,8 @@ import { writeNetworkFiles } from "../../testnet/network/network_files.ts";
 import { FEE_ASSET, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
 import { GAS_DEFAULT } from "../../types/fees/work.ts";
+import { jsonOf, startLocal, until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
-import { jsonOf, startLocal, until } from "./local_nodes.ts";
 import { loadReleasedSdk, skipWithout, temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(240_000);

@@ -15,10 +15,10 @@ import { restoreStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
 import { IDENTITY } from "../storage/fixtures.ts";
+import { addToJson, jsonOf, said } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { unpack } from "./archive.ts";
-import { addToJson, jsonOf, said } from "./local_nodes.ts";
 import { checkOut, skipWithout, skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
 import { startAlone } from "./replayed_nodes.ts";
 

@@ -7,8 +7,8 @@ import { readSignerConfig } from "../../node/signer/config.ts";
 import { startSigner } from "../../node/signer/start.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
+import { addToJson } from "../support/local_nodes.ts";
 import { configOf } from "./indexed_network.ts";
-import { addToJson } from "./local_nodes.ts";
 import { RELEASED_PASSPHRASE } from "./released_network.ts";
 
 /** The remote signer of v3, on a free port. */

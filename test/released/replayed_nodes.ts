@@ -5,9 +5,9 @@ import type { Test } from "tap";
 import type { Network, PeerAddresses } from "../../p2p/interface.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
+import { addToJson, jsonOf, type LocalNode, startLocal, until } from "../support/local_nodes.ts";
 import { unpack } from "./archive.ts";
 import type { Listing } from "./comparison.ts";
-import { addToJson, jsonOf, type LocalNode, startLocal, until } from "./local_nodes.ts";
 
 export interface Answer {
   readonly status: number;

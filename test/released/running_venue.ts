@@ -7,7 +7,7 @@ import { join } from "node:path";
 import process from "node:process";
 import type { Test } from "tap";
 import { commandLineOf } from "../../command/runtimes.ts";
-import { addToJson, until } from "./local_nodes.ts";
+import { addToJson, until } from "../support/local_nodes.ts";
 import { moveToFreePorts } from "./released_network.ts";
 import { temporaryDirectory } from "./releases.ts";
 import { followClockFile } from "./shifted_clock.ts";

@@ -6,9 +6,9 @@ import t from "tap";
 import { type ChainId, createLightClient } from "../../client/index.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { assert } from "../../types/assert.ts";
+import { addToJson, jsonOf, makeKeys, said, startLocal, until } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 import { paySealed } from "./client_35ac78c.ts";
-import { addToJson, jsonOf, makeKeys, said, startLocal, until } from "./local_nodes.ts";
 import { FEE_ASSET, openRelease } from "./released_network.ts";
 
 t.setTimeout(240_000);

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import * as currentSdk from "../../client/index.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
+import { until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
-import { until } from "./local_nodes.ts";
 import { checkOut } from "./releases.ts";
 import { startVenue, VALIDATORS } from "./running_venue.ts";
 

@@ -15,10 +15,10 @@ import { runMemberCommand } from "../../modules/members/commands/request.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { fromHex } from "../../types/bytes.ts";
+import { joinUpgradedChain, jsonOf, type LocalNode, said, startLocal, until } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { verifyFastChain } from "./fast_finality.ts";
-import { joinUpgradedChain, jsonOf, type LocalNode, said, startLocal, until } from "./local_nodes.ts";
 import { FEE_ASSET, moveToFreePorts, openRelease } from "./released_network.ts";
 import { loadReleasedSdk } from "./releases.ts";
 

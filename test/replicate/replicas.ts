@@ -14,7 +14,7 @@ import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { writeNetworkFiles } from "../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
-import { jsonOf, startLocal, until } from "../released/local_nodes.ts";
+import { jsonOf, startLocal, until } from "../support/local_nodes.ts";
 
 /** Sealing large entries can block this process, and so its validator, beyond the default deadlines. */
 const DEADLINES = { requestDeadlineMs: 100_000, deadlineMs: 100_000 };

@@ -11,7 +11,7 @@ import { createLiar, LIES } from "../../modules/namespaces/sim/liar.ts";
 import { decodeFrame, ENTRY_BYTES_MAX, encodeFrame } from "../../modules/namespaces/wire/frames.ts";
 import { failureResponse } from "../../node/rpc/http/errors.ts";
 import { advance, findContradiction, START } from "../../replicate/position.ts";
-import { until } from "../released/local_nodes.ts";
+import { until } from "../support/local_nodes.ts";
 import { isSubmission, listMachine, runBlock, startChain } from "./replicas.ts";
 
 t.setTimeout(600_000);

@@ -14,7 +14,7 @@ import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { type NetworkPlan, writeNetworkFiles } from "../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../testnet/network/parameters.ts";
-import { startLocal } from "../released/local_nodes.ts";
+import { startLocal } from "./local_nodes.ts";
 import { MODULES } from "./modules.ts";
 import { shop } from "./shop_application.ts";
 

@@ -12,9 +12,9 @@ import { findRuntime, OWN_RUNTIME } from "../../command/runtimes.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { linkPackage } from "../../scripts/docs/project.ts";
 import { accountsOf, startThree } from "../released/indexed_network.ts";
-import { blockOfAll, jsonOf, startLocal, until } from "../released/local_nodes.ts";
 import { moveToFreePorts } from "../released/released_network.ts";
 import { skipWithoutShared, unpackShared } from "../released/releases.ts";
+import { blockOfAll, jsonOf, startLocal, until } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 
 t.setTimeout(900_000);

@@ -14,11 +14,11 @@ import { writeReport } from "../../exchange/integrations/indexer/reports.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { planProcesses } from "../../testnet/scenarios/plan.ts";
 import { accountsOf, configOf, payAndIndex, startThree } from "../released/indexed_network.ts";
-import { blockOfAll, jsonOf, startLocal } from "../released/local_nodes.ts";
 import { moveToFreePorts } from "../released/released_network.ts";
 import { skipWithoutShared, unpackShared } from "../released/releases.ts";
 import { startSignerOf } from "../released/remote_signer.ts";
 import { startAlone } from "../released/replayed_nodes.ts";
+import { blockOfAll, jsonOf, startLocal } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
 import { runTestnet } from "./run_testnet.ts";
 

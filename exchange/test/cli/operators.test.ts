@@ -11,7 +11,7 @@ import { describeNetwork } from "../../../cli/network_text.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { revisionOf } from "../../../crypto/planned_revision.ts";
 import { writeGenesis } from "../../../node/config/genesis_file.ts";
-import { said } from "../../../test/released/local_nodes.ts";
+import { said } from "../../../test/support/local_nodes.ts";
 import { LATEST_REVISION, REVISIONS } from "../../../types/revisions.ts";
 import { assemble } from "../../cli/operators/founding.ts";
 import { runVenueGenesis } from "../../cli/operators/genesis.ts";

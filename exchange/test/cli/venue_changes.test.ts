@@ -11,7 +11,7 @@ import { createClient, oracles, testnetAccount } from "../../../client/index.ts"
 import { MODULES } from "../../../modules/index.ts";
 import { readYaml } from "../../../node/config/yaml_text.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../test/support/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { reportText } from "../../cli/venue_plan/report.ts";
 import { readAccountNames } from "../../venue_file/account_names.ts";

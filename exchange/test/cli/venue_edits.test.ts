@@ -12,7 +12,7 @@ import { initNetwork } from "../../../cli/network_init.ts";
 import { createClient, testnetAccount } from "../../../client/index.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../test/support/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { formatPercent, formatUnits, trimZeros } from "../../../types/assets/units.ts";
 import { reportText } from "../../cli/venue_plan/report.ts";

@@ -8,7 +8,7 @@ import t from "tap";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../test/support/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { venueOf } from "../venue_file/support.ts";
 import { copySettings } from "./copied_settings.ts";

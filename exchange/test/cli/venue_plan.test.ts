@@ -10,7 +10,7 @@ import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../test/support/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { reportText } from "../../cli/venue_plan/report.ts";

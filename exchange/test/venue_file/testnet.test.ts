@@ -7,7 +7,7 @@ import process from "node:process";
 import t from "tap";
 import { createClient, markets } from "../../../client/index.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
-import { until } from "../../../test/released/local_nodes.ts";
+import { until } from "../../../test/support/local_nodes.ts";
 import { useOwnRegistry } from "../../../test/testnet/own_registry.ts";
 import { findNames, testnetDirectoryOf } from "../../../testnet/control/directories.ts";
 import { readAccountNames } from "../../venue_file/account_names.ts";

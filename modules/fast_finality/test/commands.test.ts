@@ -8,7 +8,7 @@ import { runCommandLine } from "../../../node/operator/command_line.ts";
 import { readCases } from "../../../scripts/chaos/cases.ts";
 import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
-import { makeKeys, said } from "../../../test/released/local_nodes.ts";
+import { makeKeys, said } from "../../../test/support/local_nodes.ts";
 import { MODULES } from "../../../test/support/modules.ts";
 import { modules } from "../../../test/support/simulator.ts";
 import { embeddedPlanOf } from "../../../testnet/embedded.ts";

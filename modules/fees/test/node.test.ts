@@ -6,7 +6,7 @@ import process from "node:process";
 import t from "tap";
 import { createRpc } from "../../../client/index.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
-import { until } from "../../../test/released/local_nodes.ts";
+import { until } from "../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { startFlood } from "../../../testnet/flood/flood.ts";

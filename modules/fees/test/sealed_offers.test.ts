@@ -7,7 +7,7 @@ import { createFloorCache } from "../../../client/sealing_terms.ts";
 import { createSender } from "../../../client/sender.ts";
 import { libraryErrorOf } from "../../../exchange/integrations/ccxt/errors.ts";
 import { failureOfTrade } from "../../../exchange/modules/markets/commands/raw_text.ts";
-import { until } from "../../../test/released/local_nodes.ts";
+import { until } from "../../../test/support/local_nodes.ts";
 import { startShopChain } from "../../../test/support/shop_chain.ts";
 import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 import { sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";

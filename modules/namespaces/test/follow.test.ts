@@ -10,7 +10,7 @@ import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
-import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
+import { jsonOf, startLocal, until } from "../../../test/support/local_nodes.ts";
 import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";

@@ -5,8 +5,8 @@ import { setTimeout as wait } from "node:timers/promises";
 import t from "tap";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
 import { createPace } from "../../../replicate/pace.ts";
-import { until } from "../../../test/released/local_nodes.ts";
 import { isSubmission, listMachine, runBlock, startChain } from "../../../test/replicate/replicas.ts";
+import { until } from "../../../test/support/local_nodes.ts";
 
 t.setTimeout(600_000);
 

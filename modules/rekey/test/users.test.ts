@@ -9,7 +9,7 @@ import { checkIsAccount } from "../../../client/rekey/deposits.ts";
 import { checkLogin } from "../../../exchange/client/dashboard/customers/secrets.ts";
 import { protecting } from "../../../exchange/modules/guards/test/guards_fixture.ts";
 import { startSiteChain } from "../../../exchange/test/client/dashboard/site_chain.ts";
-import { until } from "../../../test/released/local_nodes.ts";
+import { until } from "../../../test/support/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 
 t.setTimeout(400_000);

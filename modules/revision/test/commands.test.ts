@@ -17,7 +17,7 @@ import { readCases } from "../../../scripts/chaos/cases.ts";
 import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
 import { testGenesis } from "../../../test/ledger/ledger_fixture.ts";
-import { makeKeys, said } from "../../../test/released/local_nodes.ts";
+import { makeKeys, said } from "../../../test/support/local_nodes.ts";
 import { MODULES } from "../../../test/support/modules.ts";
 import { modules } from "../../../test/support/simulator.ts";
 import { embeddedPlanOf } from "../../../testnet/embedded.ts";

@@ -8,7 +8,7 @@ import { describeStatus } from "../../../cli/status_text.ts";
 import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
-import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
+import { jsonOf, startLocal, until } from "../../../test/support/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "../../../testnet/network/parameters.ts";

@@ -14,7 +14,7 @@ import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../../testnet/network/paramete
 import { toHex } from "../../../types/bytes.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { createFolder } from "../../applications/folder.ts";
-import { until } from "../../released/local_nodes.ts";
+import { until } from "../../support/local_nodes.ts";
 
 t.setTimeout(300_000);
 

@@ -13,7 +13,7 @@ import { writeGuestFiles } from "../../../testnet/guests/guest_files.ts";
 import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
 import { parametersFor } from "../../../testnet/network/parameters.ts";
 import { createFolder } from "../../applications/folder.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../support/local_nodes.ts";
 import { MODULES } from "../../support/modules.ts";
 import { createNativeClient } from "../../support/native_client.ts";
 

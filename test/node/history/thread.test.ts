@@ -10,7 +10,7 @@ import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runti
 import { readConfig } from "../../../node/config/config.ts";
 import { TESTNET_PASSPHRASE } from "../../../testnet/network/parameters.ts";
 import { createSupervisor } from "../../../testnet/processes/processes.ts";
-import { addToJson } from "../../released/local_nodes.ts";
+import { addToJson } from "../../support/local_nodes.ts";
 import { shop } from "../../support/shop_application.ts";
 import { SHOP_FILE, startShopChain } from "../../support/shop_chain.ts";
 

@@ -21,7 +21,7 @@ import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "../../../testnet/network/parameters.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { createFolder } from "../../applications/folder.ts";
-import { jsonOf, until } from "../../released/local_nodes.ts";
+import { jsonOf, until } from "../../support/local_nodes.ts";
 import { MODULES } from "../../support/modules.ts";
 import { createNativeClient } from "../../support/native_client.ts";
 import { application } from "../../support/slow_application.ts";

@@ -21,7 +21,7 @@ import { parametersFor, TESTNET_PASSPHRASE } from "../../../testnet/network/para
 import { toHex } from "../../../types/bytes.ts";
 import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
 import { createFolder } from "../../applications/folder.ts";
-import { jsonOf, startLocal, until } from "../../released/local_nodes.ts";
+import { jsonOf, startLocal, until } from "../../support/local_nodes.ts";
 import { MODULES } from "../../support/modules.ts";
 import { runSealstone } from "../../support/run_sealstone.ts";
 

@@ -6,8 +6,8 @@ import t from "tap";
 import { initNetwork } from "../../../cli/network_init.ts";
 import { folderOf } from "../../../testnet/export/placement.ts";
 import { chooseFreePorts } from "../../../testnet/network/ports.ts";
-import { jsonOf, startLocal, until } from "../../released/local_nodes.ts";
 import { WITH_IPV6 } from "../../support/ipv6.ts";
+import { jsonOf, startLocal, until } from "../../support/local_nodes.ts";
 
 t.setTimeout(240_000);
 

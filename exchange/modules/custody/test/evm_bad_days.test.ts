@@ -6,7 +6,7 @@ import t from "tap";
 import { initNetwork } from "../../../../cli/network_init.ts";
 import { generateSeed } from "../../../../client/index.ts";
 import { MODULES } from "../../../../modules/index.ts";
-import { addToJson, startLocal } from "../../../../test/released/local_nodes.ts";
+import { addToJson, startLocal } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
 import { ask } from "../client/contract.ts";

@@ -11,7 +11,7 @@ import { accountFromSeed, createClient, generateSeed, markets } from "../../../.
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../../command/runtimes.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { startTestnet } from "../../../../scripts/entries/testnet.ts";
-import { addToJson, startLocal } from "../../../../test/released/local_nodes.ts";
+import { addToJson, startLocal } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
 import { until } from "../../../../testnet/scenarios/process_scenarios/until.ts";

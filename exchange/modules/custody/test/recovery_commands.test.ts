@@ -7,7 +7,7 @@ import { initNetwork } from "../../../../cli/network_init.ts";
 import { custody, custodyWallet } from "../../../../client/index.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { blocksOf } from "../../../../scripts/docs/blocks.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
 import { createWitness, findTransfers } from "../commands/entry.ts";

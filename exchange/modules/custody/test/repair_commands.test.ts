@@ -8,7 +8,7 @@ import { custody } from "../../../../client/index.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { blocksOf } from "../../../../scripts/docs/blocks.ts";
 import { createFolder } from "../../../../test/applications/folder.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
 import { ContractModel, voidSignatureOf } from "../sim/contract.ts";

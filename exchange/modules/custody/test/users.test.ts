@@ -11,7 +11,7 @@ import { openBrowser } from "../../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../../scripts/docs/open_page.ts";
 import { createFolder } from "../../../../test/applications/folder.ts";
 import { checkLayout } from "../../../../test/client/dashboard/layout.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../../test/testnet/example_page.ts";

@@ -7,7 +7,7 @@ import { loadSodiumSealer } from "../../../../client/runtime_sealer.ts";
 import { nobleSealing, sealTransaction } from "../../../../client/seal.ts";
 import { createSender } from "../../../../client/sender.ts";
 import { DEFAULT_PARAMETERS } from "../../../../node/config/genesis_file.ts";
-import { jsonOf, until } from "../../../../test/released/local_nodes.ts";
+import { jsonOf, until } from "../../../../test/support/local_nodes.ts";
 import { startShopChain } from "../../../../test/support/shop_chain.ts";
 import { createDevAccounts } from "../../../../testnet/network/dev_chain.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";

@@ -13,7 +13,7 @@ import { DEFAULT_PARAMETERS } from "../../../../node/config/genesis_file.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
 import { openFileStore } from "../../../../storage/file_store.ts";
-import { jsonOf, startLocal, until } from "../../../../test/released/local_nodes.ts";
+import { jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { writeNetworkFiles } from "../../../../testnet/network/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/network/parameters.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";

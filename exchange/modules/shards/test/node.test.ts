@@ -10,7 +10,7 @@ import { plannedModuleOf } from "../../../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../../../node/config/genesis_file.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { operatorOf, writeNetworkFiles } from "../../../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";

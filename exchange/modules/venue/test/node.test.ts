@@ -13,8 +13,8 @@ import { genesisTemplateSchema } from "../../../../node/config/genesis_template.
 import { readKeyFile } from "../../../../node/config/key_store.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
-import { jsonOf, startLocal, until } from "../../../../test/released/local_nodes.ts";
 import { RELEASED_PASSPHRASE } from "../../../../test/released/released_network.ts";
+import { jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { MODULES } from "../../../../test/support/modules.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
 import { writeNetworkFiles } from "../../../../testnet/network/network_files.ts";

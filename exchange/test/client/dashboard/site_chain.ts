@@ -10,7 +10,7 @@ import { plannedModuleOf } from "../../../../crypto/table_proof.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { genesisToJson, readGenesis } from "../../../../node/config/genesis_file.ts";
 import { createFolder } from "../../../../test/applications/folder.ts";
-import { addToJson, jsonOf, startLocal, until } from "../../../../test/released/local_nodes.ts";
+import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { atVersion } from "../../../../types/modules/versions.ts";

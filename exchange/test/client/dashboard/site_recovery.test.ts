@@ -6,7 +6,7 @@ import { join } from "node:path";
 import t from "tap";
 import { closeAccount } from "../../../../client/index.ts";
 import { checkLayout } from "../../../../test/client/dashboard/layout.ts";
-import { until } from "../../../../test/released/local_nodes.ts";
+import { until } from "../../../../test/support/local_nodes.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
 import { hasNoBrowser } from "../../../../test/testnet/example_page.ts";
 import { formatWindDown, windDownOf } from "../../../modules/custody/client/claims.ts";

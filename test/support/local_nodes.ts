@@ -13,8 +13,8 @@ import type { ReplaceableParts } from "../../node/machine/machine.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
-import { MODULES } from "../support/modules.ts";
-import { RELEASED_PASSPHRASE } from "./released_network.ts";
+import { RELEASED_PASSPHRASE } from "../released/released_network.ts";
+import { MODULES } from "./modules.ts";
 
 process.env.SEALSTONE_PASSPHRASE = RELEASED_PASSPHRASE;
 
