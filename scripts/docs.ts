@@ -9,7 +9,8 @@ import { pinPrebuild } from "../command/prebuild.ts";
 import { runCommand } from "../command/run.ts";
 import { findRuntime, PROJECT_ROOT } from "../command/runtimes.ts";
 import { unreachable } from "../types/assert.ts";
-import { manualPages, readPage } from "./docs/blocks.ts";
+import { manualPages, type Page, readPage } from "./docs/blocks.ts";
+import { previousPages } from "./docs/previous_manual.ts";
 import { findStale, writeReference } from "./docs/reference/stored.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
@@ -18,6 +19,7 @@ const COMMANDS = ["serve", "build", "generate", "check", "run"] as const;
 const OPTIONS = {
   port: { type: "string", value: "N", about: "serve: the port on 127.0.0.1, or the next free one (5173)" },
   verbose: { type: "boolean", about: "run: print each block with its output" },
+  previous: { type: "boolean", about: "run: take the pages of the previous release; by default those whose blocks have changed since" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
@@ -57,7 +59,9 @@ async function main(args: readonly string[]): Promise<number> {
     case "check":
       return report(await (await import("./docs/check.ts")).checkManual());
     case "run":
-      return run(words.slice(1), { isVerbose: values.verbose === true });
+      return run(values.previous === true ? previousPages(words.slice(1)) : pagesAt(words.slice(1)), {
+        isVerbose: values.verbose === true,
+      });
     default:
       return unreachable(command);
   }
@@ -80,10 +84,13 @@ async function generate(): Promise<number> {
   return EXIT_CODES.ok;
 }
 
-async function run(paths: readonly string[], { isVerbose }: { readonly isVerbose: boolean }): Promise<number> {
+function pagesAt(paths: readonly string[]): Page[] {
   const missing = paths.find((path) => !existsSync(resolve(PROJECT_ROOT, path)));
   if (missing !== undefined) throw usageFailure(`there is no page ${missing}`);
-  const pages = (paths.length === 0 ? manualPages() : paths).map(readPage);
+  return (paths.length === 0 ? manualPages() : paths).map(readPage);
+}
+
+async function run(pages: readonly Page[], { isVerbose }: { readonly isVerbose: boolean }): Promise<number> {
   for (const { path } of pages.filter((page) => page.installsPackage)) print(`left to npm run package -- --check: ${path}`);
   await providePrebuild();
   pinPrebuild();

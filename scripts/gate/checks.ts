@@ -8,6 +8,7 @@ import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../comma
 import { CANARY } from "../../simulator/mutants/canary.ts";
 import { hasIpv6Loopback, IPV6_VARIABLE } from "../../testnet/network/loopback.ts";
 import { hasBlocksToRun, manualPages, readPage } from "../docs/blocks.ts";
+import { hasCommit, PREVIOUS_RELEASE } from "../previous_release.ts";
 import type { Gate } from "./durations.ts";
 import { hasPeerInLongGate } from "./environment.ts";
 import { findNpm } from "./npm.ts";
@@ -204,9 +205,11 @@ function packageChecks(tool: MakeCheck): Check[] {
   const all = manualPages().map(readPage);
   const pages = all.filter((page) => hasBlocksToRun(page) && !page.installsPackage).map(({ path }) => path);
   const installing = all.filter((page) => page.installsPackage).map(({ path }) => path);
+  const previous = tool("the previous release's code blocks", "package", "scripts/docs.ts", "run", "--previous");
   return [
     rotating(tool("the package, installed and run", "package", "scripts/package.ts", "--check"), [...SUBJECTS.package, ...installing]),
     ...pages.map((path) => rotating(tool(`the code blocks of ${path}`, "package", "scripts/docs.ts", "run", path), [path])),
+    ...(hasCommit(PREVIOUS_RELEASE) ? [rotating(previous, ["README.md", "docs/"])] : []),
     rotating(tool("the manual's site, built and searched", "package", "scripts/docs.ts", "build"), [...SUBJECTS.site, ...manualPages()]),
   ];
 }

@@ -1,6 +1,6 @@
 /** The releases whose surface is recorded, and their sources from this repository's history. */
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,6 +8,7 @@ import { pathToFileURL } from "node:url";
 import type { Test } from "tap";
 import type * as Sdk from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
+import { hasCommit, type PREVIOUS_RELEASE } from "../../scripts/previous_release.ts";
 
 /** Releases 0.3.0 to 0.7.0, whose records also have declarations, keys and the client's files. */
 export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae", "567fa359"] as const;
@@ -15,14 +16,13 @@ export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae",
 export const RELEASES = ["9268fa6b", ...MODULAR_RELEASES] as const;
 /** It differs from release 0.6.0 only in its scenario files, so only those are recorded. */
 export const SCENARIOS_RELEASE = "bdc285f00";
-export type Release = (typeof RELEASES)[number] | typeof SCENARIOS_RELEASE;
+export type Release = (typeof RELEASES)[number] | typeof SCENARIOS_RELEASE | typeof PREVIOUS_RELEASE;
 
 type Owner = Pick<Test, "teardown">;
 
 /** The reason to skip a test that needs the release's sources, or false. */
 export function skipWithout(release: Release): string | false {
-  const { status } = spawnSync("git", ["cat-file", "-e", `${release}^{commit}`], { cwd: PROJECT_ROOT });
-  return status !== 0 && `commit ${release} is not in this checkout's git history`;
+  return !hasCommit(release) && `commit ${release} is not in this checkout's git history`;
 }
 
 export function temporaryDirectory(test: Owner): string {

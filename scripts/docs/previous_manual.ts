@@ -1,0 +1,23 @@
+/** Reads the manual of the previous release from the git history, so that its code blocks can run against today's code. */
+
+import { execFileSync } from "node:child_process";
+import { CommandFailure } from "../../command/failure.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
+import { hasCommit, PREVIOUS_RELEASE } from "../previous_release.ts";
+import { actionOf, hasBlocksToRun, manualPages, type Page, parsePage, readPage } from "./blocks.ts";
+
+/** The pages at `paths`. Without paths, those that run anything else than today's page does, since `docs run` covers the others. */
+export function previousPages(paths: readonly string[]): Page[] {
+  if (!hasCommit(PREVIOUS_RELEASE)) throw new CommandFailure("environment", `commit ${PREVIOUS_RELEASE} is not in this checkout's history`);
+  const read = (path: string): Page => parsePage(path, git("show", `${PREVIOUS_RELEASE}:${path}`));
+  if (paths.length > 0) return paths.map(read);
+  const today = new Set(manualPages().map((path) => stepsOf(readPage(path))));
+  const files = git("ls-tree", "-r", "--name-only", PREVIOUS_RELEASE, "README.md", "docs").split("\n");
+  const pages = files.filter((file) => file.endsWith(".md")).map(read);
+  return pages.filter((page) => hasBlocksToRun(page) && !today.has(stepsOf(page)));
+}
+
+const git = (...args: readonly string[]): string => execFileSync("git", args, { cwd: PROJECT_ROOT, encoding: "utf8" });
+
+const stepsOf = ({ blocks }: Page): string =>
+  JSON.stringify(blocks.filter((block) => actionOf(block) !== "none").map(({ text, markers }) => [text, markers]));
