@@ -42,6 +42,3 @@ export function verifyHeader(
 export function findCertificateError(certificate: Certificate, header: BlockHeader, trust: ChainTrust): CertificateError | undefined {
   return checkCertificate(certificate, header, { ...trust, bls: trust.bls ?? defaultBls });
 }
-
-/** The names in earlier releases. */
-export { type CertificateError as CertificateFlaw, findCertificateError as flawOfCertificate };

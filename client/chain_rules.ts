@@ -16,6 +16,3 @@ export function noteRules(chainId: ChainId, rules: ProtocolRules): void {
 export function rulesObserved(chainId: ChainId): ProtocolRules {
   return observed.get(chainId) ?? 1;
 }
-
-/** The name in earlier releases. */
-export { rulesObserved as rulesHeardOf };

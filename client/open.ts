@@ -98,6 +98,3 @@ const signers = new WeakMap<PreparedTransaction, (group: GroupHash) => PreparedT
 export function signedForGroup(transaction: PreparedTransaction, group: GroupHash): PreparedTransaction {
   return signers.get(transaction)?.(group) ?? transaction;
 }
-
-/** The name in earlier releases. */
-export { expiryError as expiryFlaw };

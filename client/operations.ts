@@ -128,6 +128,3 @@ function isInRange({ kind, flags, index, asset, account, amount, reference }: Op
   const isAmount = typeof amount === "bigint" && amount >= 0n && amount < 2n ** 128n;
   return areNumbers && isUnsigned(reference, 53) && parseHash(account) !== undefined && isAmount;
 }
-
-/** The name in earlier releases. */
-export { findOperationsError as flawOfOperations };

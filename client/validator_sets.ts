@@ -194,6 +194,3 @@ function setsThrough(ask: AskBoundaries, known: KnownSets, nowMs: () => number):
 }
 
 const refuse = (reason: BoundaryError): Refusal => ({ ok: false, reason });
-
-/** The name in earlier releases. */
-export type { BoundaryError as BoundaryFlaw };

@@ -47,10 +47,6 @@ export interface Session {
   readonly checkModules: CheckModules;
   readonly seen: SeenHeights;
   readonly barrier: Barrier;
-  /** For extensions of earlier releases: `seen.written`. */
-  writtenHeight: number;
-  /** For extensions of earlier releases: each node's `progress.height`. */
-  readonly executedHeights: Map<Node, number>;
 }
 
 const OPTION_KEYS = [
@@ -101,15 +97,6 @@ export function createSession(given: ClientOptions, barrier: Barrier = () => Pro
     checkModules: createModuleCheck(),
     seen,
     barrier,
-    get writtenHeight() {
-      return seen.written;
-    },
-    set writtenHeight(height) {
-      seen.noteWritten({ height, isProven: false });
-    },
-    get executedHeights() {
-      return new Map(connected.map((node) => [node, node.progress.height]));
-    },
   };
 }
 

@@ -1,1 +1,3 @@
-/** A released path. */ export * from "../../exchange/modules/channels/commands/entry.ts";
+/** The entry `sealstone/channels`. */
+
+export * from "../../exchange/modules/channels/commands/entry.ts";

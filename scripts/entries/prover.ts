@@ -1,1 +1,3 @@
-/** A released path. */ export * from "../../exchange/modules/validity/commands/entry.ts";
+/** The entry `sealstone/prover`. */
+
+export * from "../../exchange/modules/validity/commands/entry.ts";

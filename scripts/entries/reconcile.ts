@@ -1,1 +1,3 @@
-/** A released path. */ export * from "../../exchange/modules/statements/commands/entry.ts";
+/** The entry `sealstone/reconcile`. */
+
+export * from "../../exchange/modules/statements/commands/entry.ts";

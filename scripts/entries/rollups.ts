@@ -1,1 +1,3 @@
-/** A released path. */ export * from "../../exchange/modules/rollups/commands/entry.ts";
+/** The entry `sealstone/rollups`. */
+
+export * from "../../exchange/modules/rollups/commands/entry.ts";

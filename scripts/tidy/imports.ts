@@ -82,8 +82,6 @@ const MODULE_IMPORTERS = ["replicate", "integrations", "integrations/indexer", "
 /** The SDK's index exports the modules' clients. The markets' client names expired series from the events of options. A change of keys
  *  looks into the modules that use an account's key, on whichever of them a chain has. */
 const SDK_IMPORTERS = ["client/index.ts", "exchange/client/markets/expired_series.ts", "client/rekey/holdings.ts"];
-/** All that a file contains which only keeps a released path working. */
-const RELEASED_PATH = /^\/\*\* A released path\. \*\/\s(export \* from|import) "[^"]+";\n$/;
 /** Outside `exchange/`, only these import it: the package's entries, the programs, the lists of modules, commands and benchmarks, and tests. */
 const ENTRY_POINTS =
   /^(client\/index|modules\/index|cli\/program|scripts\/((entries|programs)\/)?\w+|scripts\/(bench\/(main|components|against)|docs\/reference\/index|vectors\/sources))\.ts$|(^|\/)test\//;
@@ -121,7 +119,6 @@ function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Findi
 
 function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import, needs: Needs): Finding[] {
   const refuse = (rule: string, message: string): Finding[] => [{ path: file.path, line: lineOfNode(file, node), rule, message }];
-  if (RELEASED_PATH.test(file.text)) return [];
   const row = rowOf(file);
   if (!specifier.startsWith(".")) return validatePackage(row, specifier, refuse);
   const target = posix.join(posix.dirname(file.path), specifier);

@@ -1,17 +1,16 @@
 /** Networks of release 192e7369 with fast finality and many modules replay, go on, and take revision 1 by the commands of
- *  docs/operate/upgrades.md. That release's SDK reads and pays before and after, and on a chain that begins with revision 1. */
+ *  docs/operate/upgrades.md. The SDK reads and pays before and after. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import * as today from "../../client/index.ts";
-import { startTestnet } from "../../scripts/entries/testnet.ts";
+import * as sdk from "../../client/index.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { blockOfAll, jsonOf, type LocalNode, startLocal, until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { unpack } from "./archive.ts";
 import { FEE_ASSET, moveToFreePorts } from "./released_network.ts";
-import { loadReleasedSdk, skipWithout, skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
+import { skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
 
 t.setTimeout(900_000);
 
@@ -19,8 +18,6 @@ const NODES = ["v0", "v1", "v2", "v3", "b0"];
 /** Enough blocks to sign and submit, at one heartbeat a second. */
 const LEAD_HEIGHTS = 40;
 const PATIENT = { checkpoint: "genesis", deadlineMs: 120_000, ageMsMax: 600_000 } as const;
-
-const released = await loadReleasedSdk(t, "192e7369");
 
 const configOf = (directory: string, name: string): string => join(directory, name, "config.json");
 
@@ -37,7 +34,7 @@ async function resume(t: Test, directory: string, last: { height: number; hash: 
 }
 
 /** One open and one sealed payment, and the payee's proven balance. Returns the height of the second. */
-async function payAndRead(t: Test, sdk: typeof today, { chainId, urls, seeds }): Promise<number> {
+async function payAndRead(t: Test, { chainId, urls, seeds }): Promise<number> {
   const [account, payee] = seeds.slice(0, 2).map(sdk.accountFromSeed);
   const rpc = sdk.createRpc({ baseUrl: urls[0], deadlineMs: 60_000 });
   await until("it seals", async () => (await rpc.sealing()).value?.type === "live");
@@ -54,9 +51,6 @@ async function payAndRead(t: Test, sdk: typeof today, { chainId, urls, seeds }):
   return sealed.height;
 }
 
-const withReleasedSdk = (t: Test, when: string, network) =>
-  t.test(`the SDK of 192e7369 pays and reads ${when}`, { skip: skipWithout("192e7369") }, (t) => payAndRead(t, released, network));
-
 async function raiseRevision(t: Test, { directory, nodes, chainId, seeds }): Promise<void> {
   async function upgrade(...words: string[]) {
     const { code, stderr, json } = await runSealstone("upgrade", ...words, ...(words[0] === "sign" ? [] : ["--node", nodes[0].rpcUrl]));
@@ -69,19 +63,18 @@ async function raiseRevision(t: Test, { directory, nodes, chainId, seeds }): Pro
   for (const [config, out] of signers) await upgrade("sign", planFile, "--config", config, "--out", out);
   await upgrade("submit", ...signers.map(([, out]) => out), "--seed-file", join(directory, "payer.seed"));
   // Payments make blocks sooner than the heartbeat does.
-  const account = today.accountFromSeed(seeds[0]);
-  const payer = today.createTrader({ ...PATIENT, rpc: nodes[0].rpc, chainId, account });
-  const payment = [today.transfer({ to: today.accountFromSeed(seeds[2]).id, asset: FEE_ASSET, amount: 1n })];
+  const account = sdk.accountFromSeed(seeds[0]);
+  const payer = sdk.createTrader({ ...PATIENT, rpc: nodes[0].rpc, chainId, account });
+  const payment = [sdk.transfer({ to: sdk.accountFromSeed(seeds[2]).id, asset: FEE_ASSET, amount: 1n })];
   await until("the chain is past the plan's height", async () => (await payer.send(payment)).status?.height > height);
   await blockOfAll(t, nodes, height);
   for (const node of nodes) t.equal((await jsonOf(node, "status")).revision, 1);
 }
 
 async function goOnAndUpgrade(t: Test, network): Promise<number> {
-  await withReleasedSdk(t, "at revision 0", network);
+  await payAndRead(t, network);
   await raiseRevision(t, network);
-  await withReleasedSdk(t, "after the upgrade", network);
-  const height = await payAndRead(t, today, network);
+  const height = await payAndRead(t, network);
   await blockOfAll(t, network.nodes, height);
   return height;
 }
@@ -103,12 +96,4 @@ t.test("RV1, RV6: the recorded network of release 192e7369 replays, goes on and 
 t.test("RV1, RV6: network-192e7369 replays, goes on and takes revision 1", { skip: skipWithoutShared("network-192e7369") }, async (t) => {
   const last = { height: 820, hash: /^06f5ad81e10a677d/, stateRoot: /^c0154a4f79007d7a/ };
   await goOnAndUpgrade(t, await resume(t, unpackShared(t, "network-192e7369"), last));
-});
-
-t.test("RV5: the SDK of 192e7369 pays and reads on a new chain of revision 1", { skip: skipWithout("192e7369") }, async (t) => {
-  const testnet = await startTestnet({ validators: 1, revision: 1 });
-  t.teardown(() => testnet.stop());
-  const { chainId, urls, accounts } = testnet;
-  t.equal((await jsonOf({ rpcUrl: urls[0] }, "status")).revision, 1);
-  await payAndRead(t, released, { chainId, urls, seeds: accounts.map(({ seed }) => seed) });
 });

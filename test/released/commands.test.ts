@@ -1,20 +1,18 @@
-/** The commands of the releases: a script finds every command, subcommand and flag. */
+/** The commands of the previous release: a script finds every command, subcommand and flag. */
 
 import t from "tap";
 import { commandOf } from "../../testnet/control/words.ts";
 import { COMMANDS, listCommands, TESTNET_LINES } from "./command_surface.ts";
 import { missingNames, readListing } from "./comparison.ts";
-import { RELEASES } from "./releases.ts";
+import { SURFACE_RELEASE } from "./releases.ts";
 
 t.setTimeout(240_000);
 
 const present = listCommands(COMMANDS);
 
-for (const release of RELEASES) {
-  t.test(`release ${release}: its commands take their flags and arguments`, async (t) => {
-    t.strictSame(missingNames(readListing(`commands_${release}.txt`), present), []);
-  });
-}
+t.test("its commands take their flags and arguments", async (t) => {
+  t.strictSame(missingNames(readListing(`commands_${SURFACE_RELEASE}.txt`), present), []);
+});
 
 for (const [release, lines] of Object.entries(TESTNET_LINES)) {
   t.test(`release ${release}: a running testnet understands its lines`, async (t) => {

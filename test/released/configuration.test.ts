@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import t from "tap";
 import { MODULES } from "../../modules/index.ts";
+import { readConfig } from "../../node/config/config.ts";
 import { listLibrary } from "../support/simulator.ts";
 import { readRecord, unpack } from "./archive.ts";
 import { differences, missingNames, readListing } from "./comparison.ts";
@@ -33,6 +34,35 @@ for (const release of MODULAR_RELEASES) {
     t.strictSame(missingNames(readListing(`keys_${release}.txt`), listKeys()), []);
   });
 }
+
+const CONFIGURATION = {
+  genesis: "../genesis.json",
+  keyFile: "keys.json",
+  passphraseEnv: "MY_PASSPHRASE",
+  dataDirectory: "data",
+  counterFile: "/var/lib/counter",
+  listen: ["/ip4/0.0.0.0/tcp/4001", "/ip6/::/tcp/4002/ws"],
+  announce: ["/dns4/v0.example/tcp/4001", "/dns/v0.example/tcp/443/wss"],
+  peers: [{ validator: 1, addresses: ["/dns4/v1.example/tcp/4001"] }],
+  rpc: { host: "0.0.0.0", port: 8080 },
+  log: { level: "debug" },
+  proposeDelayMs: 40,
+  observer: true,
+  bids: false,
+  builder: { strategy: "aggressive", endpoint: { address: "203.0.113.7", port: 8080 } },
+  signatureWorkers: 2,
+} as const;
+
+t.test("release 35ac78c: a configuration with every option, each is understood", async (t) => {
+  const directory = t.testdir({ "config.json": JSON.stringify(CONFIGURATION) });
+  const { genesis, keyFile, dataDirectory, ...rest } = CONFIGURATION;
+  t.match(await readConfig(`${directory}/config.json`), {
+    ...rest,
+    genesis: `${directory}/${genesis}`.replace(/\/[^/]+\/\.\./, ""),
+    keyFile: `${directory}/${keyFile}`,
+    dataDirectory: `${directory}/${dataDirectory}`,
+  });
+});
 
 /** Each line has a module's name, a template that names it without a version, and the chain id that `genesis` gave it. */
 const PINS = readdirSync(import.meta.dirname)

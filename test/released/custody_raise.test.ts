@@ -1,22 +1,19 @@
-/** Custody's version 3 after release 0.5.0: that release's chains are raised to it, and that release's client still reads it. */
+/** Custody's version 3 after release 0.5.0: that release's chains are raised to it. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import t from "tap";
 import { activeOf } from "../../chaos/modules/reading.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { custody } from "../../exchange/modules/custody/api.ts";
-import { CustodyChain, DOLLAR } from "../../exchange/modules/custody/sim/chain.ts";
+import { CustodyChain } from "../../exchange/modules/custody/sim/chain.ts";
 import { VENUE } from "../../exchange/modules/custody/sim/fixture.ts";
 import { stateOf } from "../../exchange/modules/custody/sim/reads.ts";
-import { fundedFixture } from "../../exchange/modules/custody/test/support.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { genesisCodec } from "../../types/genesis.ts";
-import { declarationToJson } from "../../types/modules/declaration_json.ts";
 import { unpack } from "./archive.ts";
 import { openLedger, parseChain, replay } from "./ledger_chains.ts";
-import { checkOut, skipWithout, temporaryDirectory } from "./releases.ts";
+import { temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(600_000);
 
@@ -49,18 +46,4 @@ t.test("CU105: recorded chains of release 0.5.0 keep their books in a raise, whi
     }
   }
   t.equal(outcomes.size, 2, "both cases occur");
-});
-
-t.test("MK15: release 0.5.0 reads the declaration of version 3, and verifies its proofs", { skip: skipWithout("7a88b491") }, async (t) => {
-  const directory = checkOut(t, "7a88b491", ["package.json", "crypto", "types", "modules/custody/api.ts", "modules/custody/wire"]);
-  const load = (path) => import(pathToFileURL(join(directory, path)).href);
-  const { declarationFromJson } = await load("types/modules/declaration_json.ts");
-  const { verifyTableProof } = await load("crypto/table_proof.ts");
-  const { custody: api } = await load("modules/custody/api.ts");
-  const { api: later } = declarationFromJson(JSON.parse(JSON.stringify(declarationToJson(custody))));
-  const { ledger } = fundedFixture({ isModelled: false }).chain;
-  const { root, modules } = ledger.query("frozenState");
-  const { proof } = modules.prove("custody", "log", {});
-  const verdict = verifyTableProof({ root, api, table: api.tables.log, key: {}, proof, later });
-  t.hasStrict(verdict, { ok: true, value: { count: 2, deposited: 200n * DOLLAR } });
 });

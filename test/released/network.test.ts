@@ -15,8 +15,8 @@ import { inspectStore } from "../../storage/inspection.ts";
 import { assert } from "../../types/assert.ts";
 import { Height } from "../../types/ids.ts";
 import { type Ended, runValidatorScript } from "../node/validator_script.ts";
-import { paySealed } from "./client_35ac78c.ts";
 import { FEE_ASSET, type FundedAccount, openRelease, RELEASED_PASSPHRASE, type Recorded } from "./released_network.ts";
+import { paySealed } from "./sealed_payment.ts";
 
 t.setTimeout(240_000);
 

@@ -1,10 +1,9 @@
-/** GW1, GW12 on a real validator with fixed fees: the SDK of 0.3.0 pays the declared gas on old, upgraded and new chains, and today's adds
- *  gas by itself. */
+/** GW1, GW12 on a real validator with fixed fees: the SDK pays the declared gas on old, upgraded and new chains, and adds gas by itself. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import * as today from "../../client/index.ts";
+import * as sdk from "../../client/index.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { statements } from "../../exchange/modules/statements/api.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
@@ -15,12 +14,10 @@ import { toHex } from "../../types/bytes.ts";
 import { GAS_DEFAULT } from "../../types/fees/work.ts";
 import { jsonOf, startLocal, until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
-import { loadReleasedSdk, skipWithout, temporaryDirectory } from "./releases.ts";
+import { temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(240_000);
 
-const released = await loadReleasedSdk(t, "192e7369");
-const skip = skipWithout("192e7369");
 const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
 const parameters = { ...parametersFor("ledger", 0), heartbeatMs: 50 };
 const own = (name) => [{ api: statements, name, input: { asset: FEE_ASSET } }];
@@ -34,10 +31,10 @@ async function start(t, revision) {
   const node = await startLocal(t, validators[0].configPath);
   await until("it seals", async () => (await node.rpc.sealing()).value?.type === "live");
   const { chainId } = (await node.rpc.genesis()).value;
-  const clientOf = (sdk, index) => sdk.createClient({ urls: [node.rpcUrl], chainId, account: sdk.accountFromSeed(accounts[index].seed) });
+  const clientOf = (index) => sdk.createClient({ urls: [node.rpcUrl], chainId, account: sdk.accountFromSeed(accounts[index].seed) });
   const balanceOf = async (index) =>
     (await node.rpc.account({ account: accounts[index].account, asset: FEE_ASSET }, { nonces: 0 })).value.available;
-  const payments = (count) => new Array(count).fill(today.transfer({ to: accounts[1].account, asset: FEE_ASSET, amount: 1n }));
+  const payments = (count) => new Array(count).fill(sdk.transfer({ to: accounts[1].account, asset: FEE_ASSET, amount: 1n }));
   async function raise() {
     const file = (name) => join(directory, name);
     writeFileSync(file("passphrase"), TESTNET_PASSPHRASE);
@@ -70,23 +67,22 @@ async function gasPaid({ balanceOf, payments }, client) {
 }
 
 const UNWATCH_GAS = statements.costs.gas.unwatch ?? GAS_DEFAULT;
-const PRICED = [GAS, Math.max(48, UNWATCH_GAS), 1, 48];
+const PRICED = [GAS, Math.max(3, UNWATCH_GAS), 1, 3];
 
-t.test("GW1: one client of 0.3.0 works before and after the revision is raised", { skip }, async (t) => {
+t.test("GW1: one client works before and after the revision is raised", async (t) => {
   const chain = await start(t, 0);
-  const client = chain.clientOf(released, 0);
+  const client = chain.clientOf(0);
   t.same(await gasPaid(chain, client), [1, 3, 1, 3]);
   await chain.raise();
   t.same(await gasPaid(chain, client), PRICED);
 });
 
-t.test("GW1, GW12: on a new chain both SDKs pay the declared gas, and today's adds what a batch needs", async (t) => {
+t.test("GW1, GW12: on a new chain the SDK pays the declared gas, and adds what a batch needs", async (t) => {
   const chain = await start(t, 1);
   const { clientOf, balanceOf, payments } = chain;
-  const client = clientOf(today, 0);
-  if (!skip) t.same(await gasPaid(chain, clientOf(released, 0)), PRICED);
-  t.same(await gasPaid(chain, client), [GAS, Math.max(3, UNWATCH_GAS), 1, 3]);
-  for (const each of [client, clientOf(today, 1)]) await each.send(own("watch"));
+  const client = clientOf(0);
+  t.same(await gasPaid(chain, client), PRICED);
+  for (const each of [client, clientOf(1)]) await each.send(own("watch"));
   const ways = [{ sealed: false }, { sealed: true }, { sealed: true, prove: false }, { sealed: true, atomic: false }];
   for (const how of ways) {
     const before = await balanceOf(1);
@@ -94,5 +90,5 @@ t.test("GW1, GW12: on a new chain both SDKs pay the declared gas, and today's ad
     t.same([results, (await balanceOf(1)) - before], [new Array(20).fill("ok"), 20n], JSON.stringify(how));
   }
   await t.rejects(client.send(payments(20), { sealed: false, fee: 1_000n }), /workExceeded.*need 92 gas, and have 20.*gasSlot\(95\)/);
-  t.match(await client.send([...payments(20), today.gasSlot(95)], { sealed: false, fee: 1_000n }), { ok: true });
+  t.match(await client.send([...payments(20), sdk.gasSlot(95)], { sealed: false, fee: 1_000n }), { ok: true });
 });

@@ -4,18 +4,18 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { Test } from "tap";
-import type * as Sdk from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
 import { hasCommit, type PREVIOUS_RELEASE } from "../../scripts/previous_release.ts";
 
-/** Releases 0.3.0 to 0.7.0, whose records also have declarations, keys and the client's files. */
+/** Releases 0.3.0 to 0.7.0, whose records also have declarations and keys. */
 export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae", "567fa359"] as const;
-/** From release 0.2.0 on. Release 0.1.0 has promises.test.ts. */
+/** From release 0.2.0 on. */
 export const RELEASES = ["9268fa6b", ...MODULAR_RELEASES] as const;
 /** It differs from release 0.6.0 only in its scenario files, so only those are recorded. */
 export const SCENARIOS_RELEASE = "bdc285f00";
+/** The commit at which the previous release's exports, commands and metrics were recorded. */
+export const SURFACE_RELEASE = "567fa359";
 export type Release = (typeof RELEASES)[number] | typeof SCENARIOS_RELEASE | typeof PREVIOUS_RELEASE;
 
 type Owner = Pick<Test, "teardown">;
@@ -39,12 +39,6 @@ export function checkOut(test: Owner, release: Release, paths: readonly string[]
   execFileSync("tar", ["-xf", archive, "-C", directory]);
   symlinkSync(join(PROJECT_ROOT, "node_modules"), join(directory, "node_modules"));
   return directory;
-}
-
-/** The release's SDK, unchanged. Undefined in a checkout without that commit. */
-export async function loadReleasedSdk(test: Owner, release: Release): Promise<typeof Sdk | undefined> {
-  if (skipWithout(release)) return undefined;
-  return import(pathToFileURL(join(checkOut(test, release, ["package.json", "client", "crypto", "types"]), "client", "index.ts")).href);
 }
 
 const sharedArchiveOf = (name: string): string => join(PROJECT_ROOT, "..", "shared", "released", `${name}.tar.xz`);

@@ -9,7 +9,7 @@ import { jsonOf, type LocalNode } from "../support/local_nodes.ts";
 import { unpack } from "./archive.ts";
 import { differences, type Listing, missingNames, readListing } from "./comparison.ts";
 import { brokenRoutes, listRoutes, type OpenApi } from "./openapi_surface.ts";
-import { temporaryDirectory } from "./releases.ts";
+import { SURFACE_RELEASE, temporaryDirectory } from "./releases.ts";
 import { type Answer, ask, listMetrics, startAlone, startBuilder, startValidator } from "./replayed_nodes.ts";
 
 t.setTimeout(240_000);
@@ -56,6 +56,7 @@ async function compareDescriptions(t, { release, directory, validator, builder }
     [],
     "the OpenAPI document has every route, parameter and field",
   );
+  if (release !== SURFACE_RELEASE) return;
   const metrics = await listMetrics([validator, builder]);
   t.strictSame(missingNames(readListing(`metrics_${release}.txt`), metrics), [], "every metric keeps its name, type and labels");
 }

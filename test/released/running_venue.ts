@@ -72,6 +72,13 @@ export async function startVenue(t: Test, { checkout, file, startMs }: { checkou
     reach,
     seedFileOf: (name: string): string =>
       name.startsWith("reporter") ? at("net", name, "account.seed") : at("net", "accounts", `${name}.seed`),
+    /** Stops all, and then starts them from this checkout. */
+    async upgradeAll(): Promise<void> {
+      const { executedHeight } = await statusOf(0);
+      await Promise.all(VALIDATORS.map(stop));
+      for (const validator of VALIDATORS) start(validator, undefined);
+      for (const validator of VALIDATORS) await reach(validator, executedHeight + 8);
+    },
     /** Restarts it from this checkout, and waits until it has caught up. */
     async upgrade(validator: number): Promise<void> {
       await stop(validator);

@@ -8,8 +8,8 @@ import { runCommandLine } from "../../node/operator/command_line.ts";
 import { assert } from "../../types/assert.ts";
 import { addToJson, jsonOf, makeKeys, said, startLocal, until } from "../support/local_nodes.ts";
 import { MODULES } from "../support/modules.ts";
-import { paySealed } from "./client_35ac78c.ts";
 import { FEE_ASSET, openRelease } from "./released_network.ts";
+import { paySealed } from "./sealed_payment.ts";
 
 t.setTimeout(240_000);
 

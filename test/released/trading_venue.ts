@@ -169,11 +169,10 @@ export async function takePlan({ at, own, urls, seedFileOf, reach, statusOf }) {
   return plan;
 }
 
-/** Trades, and then upgrades each validator and each program in turn. `before` is what `accounts` gave under the release. With
- *  `hasBot` the chain has the encrypted mempool, and is under load from the first upgrade on. */
-export async function upgradeProcesses(t, release, { hasBot = false } = {}) {
+/** Opens a venue of the release, and trades. `before` is what `accounts` gave under that release. */
+async function tradedVenue(t, release, { hasBot }) {
   const venue = await openVenue(t, release, hasBot);
-  const { programs, clientOf, urls } = venue;
+  const { programs, urls } = venue;
   const accounts = () => Promise.all(TRADERS.map((name) => accountOf(programs[name])));
   const plan = (...words) => succeed("upgrade", "plan", ...words, "--node", urls[0]);
   await trade(venue);
@@ -188,18 +187,34 @@ export async function upgradeProcesses(t, release, { hasBot = false } = {}) {
     triggers: [{ rests: true }],
     fees: { contracts: [{ takerFee: "0.03%" }] },
   });
+  return { ...venue, accounts, before, plan };
+}
 
-  const bot = hasBot ? await startBot(t, venue) : undefined;
+/** Trades, and then upgrades each validator and each program in turn, while a bot sends encrypted orders. */
+export async function upgradeInTurn(t, release) {
+  const venue = await tradedVenue(t, release, { hasBot: true });
+  const { programs, clientOf, accounts, before } = venue;
+  const bot = await startBot(t, venue);
   for (const validator of VALIDATORS) {
     await venue.upgrade(validator);
-    await bot?.nextRound();
+    await bot.nextRound();
   }
   t.strictSame(await accounts(), before, "new validators, old programs");
   for (const name of PROGRAMS) {
     programs[name] = clientOf(currentSdk, name);
     t.strictSame(await accounts(), before, `${name} has the new SDK`);
   }
-  return { ...venue, accounts, before, plan, bot };
+  return { ...venue, bot };
+}
+
+/** Trades, and then replaces all validators and programs together. */
+export async function upgradeAtOnce(t, release) {
+  const venue = await tradedVenue(t, release, { hasBot: false });
+  await venue.upgradeAll();
+  for (const name of PROGRAMS) venue.programs[name] = venue.clientOf(currentSdk, name);
+  await venue.moveMark("60500");
+  t.strictSame(await venue.accounts(), venue.before, "new validators, new programs");
+  return venue;
 }
 
 export async function fillOldStop(t, venue) {

@@ -1,4 +1,4 @@
-/** Networks that releases left behind take upgrade plans by the commands of docs/operate/upgrades.md, and the SDK of release 9268fa6b still verifies
+/** Networks that releases left behind take upgrade plans by the commands of docs/operate/upgrades.md, and the SDK still verifies
  *  them. No configuration is edited, except that ports move to free ones. The networks in `released/` of a folder `shared` beside the checkout are
  *  skipped where it is absent; one of them names a port on its chain, so they run on one runtime only. */
 
@@ -20,7 +20,6 @@ import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { verifyFastChain } from "./fast_finality.ts";
 import { FEE_ASSET, moveToFreePorts, openRelease } from "./released_network.ts";
-import { loadReleasedSdk } from "./releases.ts";
 
 t.setTimeout(900_000);
 
@@ -42,7 +41,6 @@ const BASE = 77;
 const EXECUTED = { type: "executed", status: { code: 0 } };
 const PATIENT = { checkpoint: "genesis", deadlineMs: 120_000 } as const;
 
-const released = await loadReleasedSdk(t, "9268fa6b");
 const modules = await withApplication(MODULES, NAMES_FILE);
 
 async function resume(t: Test, directory: string) {
@@ -104,12 +102,9 @@ async function upgrade(t: Test, network: Network, planText: string): Promise<voi
   for (const node of nodes) t.hasStrict((await jsonOf(node, "modules")).lastPlan, { name: plan.name, isApplied: true });
 }
 
-/** The venue issues an asset, lists it, and sells one lot to a trader that runs `sdk`. Returns the height of the trade. */
-async function trade(t: Test, sdk: typeof today, { node, chainId, venue, buyer, hasMarkets }: Network) {
-  const send = (who, operations, by = today) =>
-    by
-      .createTrader({ ...PATIENT, rpc: by.createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }), chainId, account: who })
-      .send(operations);
+/** The venue issues an asset, lists it, and sells one lot to a trader. Returns the height of the trade. */
+async function trade(t: Test, { node, chainId, venue, buyer, hasMarkets }: Network) {
+  const send = (who, operations) => today.createTrader({ ...PATIENT, rpc: node.rpc, chainId, account: who }).send(operations);
   const admit = (asset: number, unit: number) => encodeMarketOperation({ type: "assetAdmit", asset, grainDigits: 0, unit });
   const market = (await node.rpc.markets()).value.markets.length + 1;
   const order = { subaccount: 9, market, id: 1, price: 20_000, size: 1_000 };
@@ -123,18 +118,18 @@ async function trade(t: Test, sdk: typeof today, { node, chainId, venue, buyer, 
     today.placeOrder({ ...order, side: "sell", mode: "postOnly" }),
   ];
   t.hasStrict(await send(venue, selling), { ...EXECUTED, status: { operationCodeNames: selling.map(() => "ok") } });
-  const money = [sdk.openSubaccount({ subaccount: 9 }), sdk.deposit({ subaccount: 9, asset: FEE_ASSET, grains: 100_000_000 })];
-  t.hasStrict(await send(buyer, money, sdk), EXECUTED);
-  const bought = await send(buyer, [sdk.placeOrder({ ...order, side: "buy" })], sdk);
+  const money = [today.openSubaccount({ subaccount: 9 }), today.deposit({ subaccount: 9, asset: FEE_ASSET, grains: 100_000_000 })];
+  t.hasStrict(await send(buyer, money), EXECUTED);
+  const bought = await send(buyer, [today.placeOrder({ ...order, side: "buy" })]);
   t.hasStrict(bought, { ...EXECUTED, status: { code: 0, lane: "sealed" } });
   return bought.status.height as number;
 }
 
-async function verifyWith(t: Test, sdk: typeof today, network: Network, claimed: { readonly hash: string; readonly height: number }) {
+async function verifyWith(t: Test, network: Network, claimed: { readonly hash: string; readonly height: number }) {
   const { node, chainId, buyer } = network;
-  const height = await trade(t, sdk, network);
-  const rpc = sdk.createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 });
-  const light = sdk.createLightClient({ rpc, chainId, checkpoint: "genesis", ageMsMax: 600_000 });
+  const height = await trade(t, network);
+  const rpc = today.createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 });
+  const light = today.createLightClient({ rpc, chainId, checkpoint: "genesis", ageMsMax: 600_000 });
   const own = { account: buyer.id, asset: FEE_ASSET };
   await until("the trade is certified", async () => (await light.balance(own)).header?.executedHeight >= height);
   t.hasStrict(await light.balance(own), { ok: true, value: (await rpc.account(own)).value.available });
@@ -143,7 +138,7 @@ async function verifyWith(t: Test, sdk: typeof today, network: Network, claimed:
   await until("the fill is indexed", async () => (await rpc.fills({ account: buyer.id })).value?.toHeight >= height);
   const [fill] = (await rpc.fills({ account: buyer.id })).value.fills;
   const shown = (await rpc.marketEvent(fill)).value;
-  const proven = sdk.verifyFill(fill, shown, (await light.trustOf(shown)).trust);
+  const proven = today.verifyFill(fill, shown, (await light.trustOf(shown)).trust);
   t.hasStrict(proven, { ok: true, value: { height, event: { type: "fill", price: 20_000, size: 1_000 } } });
 }
 
@@ -160,11 +155,7 @@ async function upgradeAndVerify(t: Test, directory: string): Promise<Network> {
   const again = await names.claim(entry, { sealed: false });
   t.hasStrict(again, { reason: "taken" });
   t.hasStrict(await names.entries.prove(entry), { ok: true, value: { owner: buyer.id } });
-  await t.test(
-    "the SDK of 9268fa6b verifies balances, receipts and fills",
-    { skip: !released && "the commit is not in this checkout" },
-    (t) => verifyWith(t, released, network, again),
-  );
+  await t.test("the SDK verifies balances, receipts and fills", (t) => verifyWith(t, network, again));
   const { executedHeight } = (await network.node.rpc.status()).value;
   const rootAt = async (node: LocalNode) => (await jsonOf(node, `blocks/${executedHeight}`)).stateRoot;
   for (const node of nodes) await until("it has executed the block", async () => (await rootAt(node)) !== undefined);
@@ -214,9 +205,7 @@ t.test(
     t.equal((await jsonOf(network.node, "status")).fastFromHeight, (await jsonOf(network.node, "modules")).lastPlan.height);
     // The successor has caught up, and clients must follow a change of epoch to believe it.
     const changed = { ...network, node: await replaceValidator(t, network), epoch: 1 };
-    await t.test("FF14: today's SDK verifies FCs", (t) => verifyFastChain(t, today, changed));
-    const skip = !released && "the commit is not in this checkout";
-    await t.test("FF14: the SDK of 9268fa6b verifies CCs", { skip }, (t) => verifyFastChain(t, released, changed));
+    await t.test("FF14: the SDK verifies FCs", (t) => verifyFastChain(t, changed));
   },
 );
 

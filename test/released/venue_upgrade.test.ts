@@ -5,7 +5,7 @@ import t from "tap";
 import { PREVIOUS_RELEASE } from "../../scripts/previous_release.ts";
 import { skipWithout } from "./releases.ts";
 import { VALIDATORS } from "./running_venue.ts";
-import { fillOldStop, takePlan, upgradeProcesses } from "./trading_venue.ts";
+import { fillOldStop, takePlan, upgradeInTurn } from "./trading_venue.ts";
 
 t.setTimeout(1_200_000);
 
@@ -19,7 +19,7 @@ t.test(
   "UP16: a venue of 0.7.0 is upgraded under load, and every account stays the same",
   { skip: skipWithout(PREVIOUS_RELEASE) },
   async (t) => {
-    const venue = await upgradeProcesses(t, PREVIOUS_RELEASE, { hasBot: true });
+    const venue = await upgradeInTurn(t, PREVIOUS_RELEASE);
     const { programs, clientOf, at, accounts, before, plan, bot, urls } = venue;
     t.equal((await plan("--venue", at("venue.yaml"))).plan, null, "UP17: the venue's file asks for no plan");
 

@@ -1,17 +1,17 @@
-/** UP16 on real processes: a venue of release 0.4.0 gets this release, one validator and one program at a time, and then takes a plan. */
+/** UP16 on real processes: a venue of release 0.4.0 is stopped, gets this release, and then takes a plan. */
 
 import t from "tap";
 import { skipWithout } from "../released/releases.ts";
 import { VALIDATORS } from "../released/running_venue.ts";
-import { fillOldStop, takePlan, upgradeProcesses } from "../released/trading_venue.ts";
+import { fillOldStop, takePlan, upgradeAtOnce } from "../released/trading_venue.ts";
 
 t.setTimeout(1_200_000);
 
 const RELEASE = "2da39836";
 
-t.test("UP16: a venue of 0.4.0 is upgraded while it runs, and every account stays the same", { skip: skipWithout(RELEASE) }, async (t) => {
-  const venue = await upgradeProcesses(t, RELEASE);
-  const { programs, clientOf, at, accounts, before, plan } = venue;
+t.test("UP16: a venue of 0.4.0 is stopped and upgraded, and every account stays the same", { skip: skipWithout(RELEASE) }, async (t) => {
+  const venue = await upgradeAtOnce(t, RELEASE);
+  const { programs, at, accounts, before, plan } = venue;
   t.match(await programs.guardian.margin.module.freezeProfits({ seconds: 0 }), { type: "notSent", advice: /version 1.*--latest/ });
   t.equal((await plan("--venue", at("venue.yaml"))).plan, null, "UP17: the venue's file asks for no plan");
   t.hasStrict((await plan("margin", "--height", "+1000", "--out", at("margin.json"))).modules, [{ name: "margin", version: 1 }]);
@@ -24,6 +24,5 @@ t.test("UP16: a venue of 0.4.0 is upgraded while it runs, and every account stay
   for (const validator of VALIDATORS) t.equal((await venue.statusOf(validator)).revision, 2);
   t.hasStrict((await plan("revision", "--latest")).raises, [{ name: "revision", from: 2, to: 3 }], "RV4: a second plan goes on");
   t.strictSame(await accounts(), before, "after the plan");
-  await t.rejects(clientOf(venue.releasedSdk, "long").margin.health(), { reason: "otherDeclaration" });
   await fillOldStop(t, venue);
 });

@@ -1,16 +1,13 @@
-/** The changes of triggers on a real validator: over an order link and the event stream, and beside the SDK of release 0.5.0. */
+/** The changes of triggers on a real validator: over an order link and the event stream. */
 
-import { pathToFileURL } from "node:url";
 import t from "tap";
 import { followEvents } from "../../../../client/events.ts";
 import { openEventLink } from "../../../../client/links/events.ts";
-import { checkOut, skipWithout } from "../../../../test/released/releases.ts";
 import { FAST, serveVenue } from "./served_venue.ts";
 
 t.setTimeout(240_000);
 
 const market = "BTC-PERP";
-const RELEASE = "7a88b491";
 const types = ["fill", "trigger"];
 
 /** Up to the end of the take-profit. */
@@ -58,21 +55,4 @@ t.test("OL15, X340: an amended stop and its fills arrive in the same order on ev
   t.strictSame(await collect(followEvents({ baseUrl, ...filter })), events, "the event stream");
   t.strictSame((await collect(linkOf())).map(lineOf), events.map(lineOf), "a link that begins in the past");
   t.equal((await fetch(`${baseUrl}/v1/events?types=trigger,marginFill`)).status, 400);
-  await t.test("CL14: the SDK of 0.5.0 trades, proves and watches", { skip: skipWithout(RELEASE) }, (t) => checkReleasedSdk(t, baseUrl));
 });
-
-async function checkReleasedSdk(t, url: string): Promise<void> {
-  const sources = checkOut(t, RELEASE, ["package.json", "client", "crypto", "types", "modules"]);
-  const sdk = await import(pathToFileURL(`${sources}/client/index.ts`).href);
-  const client = sdk.createClient({ url, account: sdk.testnetAccount(1) }).use(sdk.margin);
-  const { receipt, triggers } = await client.margin.sell({ market, size: "0.1", price: "49000", stopLoss: "51000" });
-  t.match(await client.margin.health(), { positions: { length: 1 }, triggers: [{ kind: "stop", size: "0.100" }] });
-  t.match(await client.margin.positions(), { length: 1 });
-  await client.margin.cancelTrigger({ id: triggers[0].id });
-  const sizes = [];
-  for await (const fill of client.watch({ account: client.account, types: ["fill"], from: 1 })) {
-    sizes.push(fill.size);
-    if (fill.height >= receipt.height) break;
-  }
-  t.same(sizes, [200, 200, 100]);
-}

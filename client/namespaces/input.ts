@@ -1,1 +1,0 @@
-/** A released path. */ export * from "../../modules/namespaces/client/input.ts";

@@ -1,1 +1,0 @@
-/** A released path. */ export * from "../../exchange/client/markets/expired_series.ts";

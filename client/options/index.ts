@@ -1,1 +1,0 @@
-/** A released path. */ export * from "../../exchange/modules/options/client/index.ts";

@@ -1,1 +1,0 @@
-/** A released path. */ export * from "../../exchange/modules/validity/client/index.ts";

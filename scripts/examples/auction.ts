@@ -1,1 +1,0 @@
-/** A released path. */ export * from "../../examples/auction.ts";

@@ -1,1 +1,0 @@
-/** A released path. */ import "../../exchange/examples/market_maker.ts";

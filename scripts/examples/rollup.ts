@@ -1,1 +1,0 @@
-/** A released path. */ import "../../exchange/examples/rollup.ts";
