@@ -92,7 +92,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     return true;
   }
 
-  const ids = new Map(modules.map(({ api }) => [api.name, api.id]));
+  const idOf = (name: string): number => modules.findLast(({ api }) => api.name === name)?.api.id ?? 0;
   return {
     ...createLedgerFormat(stateOptions),
     get height() {
@@ -127,7 +127,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     snapshot: () => takeSnapshot(state, root),
     restore,
     tryPlan: (plan, stateMibMax) => tryPlan(plan, { snapshot: takeSnapshot(state, root), options: stateOptions, stateMibMax }),
-    service: (name) => executor.dispatch.service(name) ?? executor.runtime.instanceOf(ids.get(name) ?? 0)?.reader,
+    service: (name) => executor.dispatch.service(name) ?? executor.runtime.instanceOf(idOf(name))?.reader,
     modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades, meter: executor.terms.meter })),
   };
 }

@@ -10,12 +10,12 @@ import { createInterface } from "node:readline";
 import { CommandFailure, reportFailure } from "../command/failure.ts";
 import { ignoreStraySignals } from "../command/signals.ts";
 import type { ReplaceableParts } from "../node/machine/machine.ts";
-import type { NodeModuleEntry } from "../node/modules/entry.ts";
+import type { ListedEntry, NodeModuleEntry } from "../node/modules/entry.ts";
 import { exitOnHang } from "../node/modules/hang_exit.ts";
 import { TOKEN_VARIABLE } from "./control/token.ts";
 import type { TestnetModuleEntry } from "./modules/module_testnet.ts";
 
-type LaunchedModule = NodeModuleEntry & TestnetModuleEntry;
+type LaunchedModule = ListedEntry<NodeModuleEntry & TestnetModuleEntry>;
 
 ignoreStraySignals();
 exitOnHang();

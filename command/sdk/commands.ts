@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import type { PlanDefaults } from "../../node/config/plan_defaults.ts";
 import type { PlanForm } from "../../node/config/plan_values.ts";
-import type { NodeModuleEntry } from "../../node/modules/entry.ts";
+import type { ListedEntry, NodeModuleEntry } from "../../node/modules/entry.ts";
 import type { NodeChoice } from "./node_option.ts";
 
 /** A command's action sets its exit code here. */
@@ -71,6 +71,8 @@ export interface ModuleCommands {
 /** What the command line needs of one entry of the module list. */
 export interface CommandsEntry extends NodeModuleEntry {
   readonly commands?: () => Promise<{ readonly commands: ModuleCommands }>;
+  /** The program that its `commands` have subcommands for. */
+  readonly addsTo?: "validator" | "builder";
 }
 
 export async function loadCommands(modules: readonly CommandsEntry[]): Promise<readonly ModuleCommands[]> {
@@ -112,10 +114,11 @@ export function withCurrentName(args: readonly string[], names: EarlierNames): r
 
 /** Finds the module subcommand called `name`. Arguments that begin with an option run a node, which loads no commands. */
 export async function findSubcommand(
-  modules: readonly CommandsEntry[],
+  modules: readonly ListedEntry<CommandsEntry>[],
   { program, name }: { readonly program: "validator" | "builder"; readonly name: string | undefined },
 ): Promise<Subcommand | undefined> {
   if (name === undefined || name.startsWith("-")) return undefined;
-  const all = (await loadCommands(modules)).flatMap((commands) => Object.entries(commands[program] ?? {}));
+  const loaded = await Promise.all(modules.flatMap(({ commands, addsTo }) => (addsTo === program ? (commands?.() ?? []) : [])));
+  const all = loaded.flatMap(({ commands }) => Object.entries(commands[program] ?? {}));
   return new Map(all).get(name);
 }

@@ -25,8 +25,13 @@ interface Parts {
 /** `current` gives the parts as they are now, so the reader stays valid across a restore. */
 export function createModulesReader(current: () => Parts): ModulesReader {
   let cached: { readonly stored: readonly StoredModule[]; readonly active: readonly ActiveModule[] } | undefined;
+  let known: { readonly count: number; readonly apis: ModulesReader["known"] } | undefined;
   return {
-    known: withAllVersions(current().state.options.modules).map(({ api }) => api),
+    get known() {
+      const { modules } = current().state.options;
+      if (known?.count !== modules.length) known = { count: modules.length, apis: withAllVersions(modules).map(({ api }) => api) };
+      return known.apis;
+    },
     get active() {
       const parts = current();
       const stored = parts.state.tree.modules;

@@ -10,7 +10,7 @@ import type { Archive } from "../tables/archive.ts";
 import type { TableReader } from "./context.ts";
 
 export interface ModulesReader {
-  /** Every version of every module that this node has, in list order. */
+  /** Every version of every module in the ledger's list, in its order. It is replaced when the list grows. */
   readonly known: readonly ModuleApi[];
   /** The modules that a plan has activated, in list order. */
   readonly active: readonly ActiveModule[];

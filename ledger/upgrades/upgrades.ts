@@ -19,7 +19,7 @@ export class Upgrades {
   readonly #state: LedgerState;
   readonly #runtime: ModuleRuntime;
   readonly #parts: ActivationParts;
-  #missing: { readonly plan: UpgradePlan; readonly missing: MissingModules | undefined } | undefined;
+  #missing: { readonly plan: UpgradePlan; readonly knownCount: number; readonly missing: MissingModules | undefined } | undefined;
 
   /** Starts the modules that the state holds. */
   constructor(parts: ActivationParts) {
@@ -42,7 +42,9 @@ export class Upgrades {
   get missing(): MissingModules | undefined {
     const plan = this.#state.tree.record?.pending;
     if (plan === undefined) return undefined;
-    if (this.#missing?.plan !== plan) this.#missing = { plan, missing: missingModulesOf(this.#state.options.modules, plan) };
+    const known = this.#state.options.modules;
+    if (this.#missing?.plan !== plan || this.#missing.knownCount !== known.length)
+      this.#missing = { plan, knownCount: known.length, missing: missingModulesOf(known, plan) };
     return this.#missing.missing;
   }
 

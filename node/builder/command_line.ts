@@ -19,7 +19,7 @@ import { requireStartable } from "../machine/application.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
 import { withApplication } from "../modules/application_file.ts";
 import { APPLICATION_OPTION } from "../modules/application_option.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import { loadStates } from "../modules/entry.ts";
 import { describeCheck } from "../operator/check.ts";
 import {
@@ -97,7 +97,7 @@ function helpText(command = ""): string {
 export type BuilderNodeConfig = NodeConfig & { readonly builder: BuilderConfig };
 
 /** Runs one command and returns its exit code. Never rejects. */
-export async function runBuilderCommandLine(arguments_: readonly string[], modules: readonly NodeModuleEntry[]): Promise<number> {
+export async function runBuilderCommandLine(arguments_: readonly string[], modules: readonly ListedEntry[]): Promise<number> {
   if (asksForHelp(arguments_)) {
     process.stdout.write(`${helpText(arguments_[0])}\n`);
     return EXIT_CODES.ok;
@@ -120,7 +120,7 @@ export async function readBuilderConfig(file: string, warn?: Warn): Promise<Buil
   return { ...config, builder };
 }
 
-async function run(arguments_: readonly string[], builtIn: readonly NodeModuleEntry[]): Promise<number> {
+async function run(arguments_: readonly string[], builtIn: readonly ListedEntry[]): Promise<number> {
   const values = readOptions(arguments_, RUN_OPTIONS, { commands: COMMANDS });
   chooseFormat(values);
   const configFile = required(values.config, "--config FILE");
@@ -135,7 +135,7 @@ async function run(arguments_: readonly string[], builtIn: readonly NodeModuleEn
 }
 
 interface CheckOptions extends JsonChoice {
-  readonly modules: readonly NodeModuleEntry[];
+  readonly modules: readonly ListedEntry[];
   readonly passphraseFile: string | undefined;
 }
 

@@ -8,7 +8,7 @@ import { exemptLoopbackFromProxy } from "../../command/proxy.ts";
 import { configOfObject, readConfig } from "../config/config.ts";
 import { withReadFailure } from "../driver/store_errors.ts";
 import { withApplication } from "../modules/application_file.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import { PRODUCTION_PARTS, type RunningNode } from "../node.ts";
 import type { Logger } from "../operator/logger.ts";
 import { socketBudget } from "../operator/open_files.ts";
@@ -22,7 +22,7 @@ import { withRenewedLocks } from "./store_lock.ts";
 const report = (message: NodeReport): void => parentPort?.postMessage(message);
 
 /** Never rejects. The program terminates the thread after its last report. */
-export async function runNodeThread(builtIn: readonly NodeModuleEntry[]): Promise<void> {
+export async function runNodeThread(builtIn: readonly ListedEntry[]): Promise<void> {
   const { sealstoneNode: setup, logEnd } = workerData as NodeThreadData;
   const lines = openPort(logEnd, () => undefined);
   const { log, reportLostLines } = createThreadLog(lines, { thread: "main", base: null });
@@ -36,7 +36,7 @@ export async function runNodeThread(builtIn: readonly NodeModuleEntry[]): Promis
   report(last);
 }
 
-async function run(setup: NodeSetup, builtIn: readonly NodeModuleEntry[], threadLog: Logger): Promise<NodeEnd> {
+async function run(setup: NodeSetup, builtIn: readonly ListedEntry[], threadLog: Logger): Promise<NodeEnd> {
   const asked = new Promise<object>((resolve) => parentPort?.on("message", () => resolve({})));
   const modules = await withApplication(builtIn, setup.application);
   const warnings: string[] = [];

@@ -11,7 +11,7 @@ import type { EventPosition, FastChoice } from "../../types/rpc/values.ts";
 import { type Certificate, certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
 import { declarationsOf } from "../modules/declarations.ts";
-import { type HostedModule, type TopicEvent, triggersOf } from "../modules/interface.ts";
+import { type HostedModule, type TopicEvent, triggersOf, untilLoad } from "../modules/interface.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { summaryJson } from "../rpc/routes/chain.ts";
 import { createReadAhead } from "./read_ahead.ts";
@@ -61,7 +61,7 @@ const NONE: readonly ChainEvent[] = [];
 
 /** `onArrival`: a height that was being fetched has its events now. */
 export function createEventSource(core: NodeCore, modules: readonly HostedModule[], onArrival: () => void): EventSource {
-  const moduleTypes = modules.flatMap(({ node }) => node.topics?.types ?? []);
+  const moduleTypes = untilLoad(modules, () => modules.flatMap(({ node }) => node.topics?.types ?? []));
   const triggersAt = triggersOf(modules).at;
   const heights = createBoundedMap<Height, HeightEvents>(HEIGHTS_MAX);
   const blockAt = createReadAhead(core, { isKnown: (height) => heights.get(height) !== undefined, onArrival });
@@ -87,7 +87,7 @@ export function createEventSource(core: NodeCore, modules: readonly HostedModule
       const isAfter = filter.after?.height === height;
       const receipts =
         isAfter || !types.includes("receipt") ? NONE : account === undefined ? events.receipts : (events.byAccount().get(account) ?? NONE);
-      const ofModules = moduleTypes
+      const ofModules = moduleTypes()
         .filter((type) => types.includes(type))
         .flatMap((type) => events.ofModule(type).filter((event) => isWanted(event, filter)))
         .concat(triggers.map(triggerEventOf).filter((event) => isWanted(event, filter)));

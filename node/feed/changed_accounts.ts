@@ -11,7 +11,8 @@ import type { TopicReads } from "./topic_reads.ts";
 const ID_BYTES = 32;
 
 export function watchAccounts(ledger: LedgerReader, modules: readonly HostedModule[], reads: TopicReads): ExecutionListener {
-  const accountsIn = createEventReader(ledger.modules.known);
+  let { known } = ledger.modules;
+  let accountsIn = createEventReader(known);
   let height = ledger.height;
   const note = (account: AccountId): void => reads.noteChanged(account, height);
   return {
@@ -23,6 +24,10 @@ export function watchAccounts(ledger: LedgerReader, modules: readonly HostedModu
     },
     onExecuted(_, { moduleEvents = [] }) {
       if (!reads.hasAccounts) return;
+      if (known !== ledger.modules.known) {
+        known = ledger.modules.known;
+        accountsIn = createEventReader(known);
+      }
       for (const event of moduleEvents) for (const account of accountsIn(event)) note(account);
       for (const { service } of modules) for (const account of service?.changedAccounts?.() ?? []) note(account);
     },

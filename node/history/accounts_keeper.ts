@@ -20,9 +20,8 @@ interface Context extends KeeperContext {
 export const ACCOUNTS_KEEPER: KeeperKind<DecodingModules, AccountsKeeper, Context> = {
   name: "accounts",
   open(first, { dataDirectory: directory, store, contents, ledger, log, fail }) {
-    const { known } = ledger.modules;
     const apisOf = (modules: DecodingModules) =>
-      modules?.flatMap(({ id, version }) => known.find((api) => api.id === id && api.version === version) ?? []);
+      modules?.flatMap(({ id, version }) => ledger.modules.known.find((api) => api.id === id && api.version === version) ?? []);
     let apis = apisOf(first);
     const indexer = startHistory({ directory, store, contents, declarations: () => apis, log, fail });
     const { noteFinal } = indexer;

@@ -62,7 +62,9 @@ export const EVENTS_KEEPER: KeeperKind<ChainId, ModuleEventRecorder> = {
     return createModuleEventRecorder({
       open,
       directory: dataDirectory,
-      known: ledger.modules.known,
+      get known() {
+        return ledger.modules.known;
+      },
       oldestHeight: () => store.oldestHeight,
       log,
       fail,
@@ -74,14 +76,13 @@ export function createModuleEventRecorder(options: {
   /** Called with the first block, so that a chain without declared modules gets no file. May throw; it is called again. */
   readonly open: () => ModuleEvents;
   readonly directory: string;
-  /** Every version that this node has. */
+  /** Every version that this node has loaded. It is read for each block. */
   readonly known: readonly ModuleApi[];
   /** Events below the store's oldest block are deleted. */
   readonly oldestHeight: () => Height;
   readonly log: KeeperContext["log"];
   readonly fail: KeeperContext["fail"];
 }): ModuleEventRecorder {
-  const { known } = options;
   let opened: ModuleEvents | undefined;
   const file = (): ModuleEvents => (opened ??= options.open());
   const queue: ExecutedEvents[] = [];
@@ -94,7 +95,7 @@ export function createModuleEventRecorder(options: {
     if (blocks === 0) return false;
     // Blocks that are replayed after a start may be in the file already.
     const fresh = queue.slice(0, blocks).filter(({ height }) => height > file().height);
-    file().write(fresh.map((block) => ({ ...block, events: block.events.map((event) => rowOf(event, known)) })));
+    file().write(fresh.map((block) => ({ ...block, events: block.events.map((event) => rowOf(event, options.known)) })));
     queue.splice(0, blocks);
     queued -= count;
     // Under steady load the queue is never empty, so each write also deletes, and faster than it adds.

@@ -14,14 +14,16 @@ import { replayStartsOf } from "../history/replay_starts.ts";
 import { dropUncertified } from "../history/rewind.ts";
 import { type NodeHistory, startNodeHistory } from "../history/setup.ts";
 import type { ReadsEnd } from "../history/thread/reads.ts";
-import { HISTORY_THREAD_LIMITS, startHistoryThread } from "../history/thread/start.ts";
+import { HISTORY_THREAD_LIMITS, type RunningHistoryThread, startHistoryThread } from "../history/thread/start.ts";
 import { createStoreReads } from "../history/thread/store_reads.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "../machine/application.ts";
 import { createMeters } from "../machine/meters.ts";
 import { createFailureLog, warnOfOlderRevision } from "../machine/upgrade_watch.ts";
-import { createModuleHost, loadNodeParts, type ModuleHost, type NodePart } from "../modules/host.ts";
-import { exchangesOf, type ShardWorkers, viewOf } from "../modules/interface.ts";
+import { createModuleHost, type ModuleHost, type NodePart } from "../modules/host.ts";
+import { exchangesOf, type NodeModule, type ShardWorkers, viewOf } from "../modules/interface.ts";
+import { type LoadedParts, loadParts } from "../modules/loaded_parts.ts";
+import { createModuleLoader } from "../modules/loader.ts";
 import { createVerifiers } from "../modules/proofs/verifiers.ts";
 import type { OrderLinks } from "../orders/order_links.ts";
 import type { EngineCore } from "../rpc/engine_core.ts";
@@ -43,7 +45,7 @@ export interface HostOptions extends LedgerOptions {
 }
 
 interface Started {
-  readonly parts: readonly NodePart[];
+  readonly parts: LoadedParts;
   readonly chain: ApplicationChain;
   readonly application: NodeApplication;
   readonly shardWorkers: ShardWorkers | undefined;
@@ -52,15 +54,18 @@ interface Started {
 /** Resolves with the application at genesis. Whatever it starts, now or later, is added to `cleanups`. */
 export async function startLedgerHost(options: HostOptions, cleanups: Cleanup[]): Promise<Host> {
   const { config, genesis, modules, log, fail } = options;
-  const parts = await loadNodeParts(modules);
-  const shardWorkers = await startShardWorkers(parts, config.shardWorkers ?? 0, cleanups);
+  const parts = await loadParts(modules);
+  const loader = await createModuleLoader(modules, { onLoaded: parts.add });
+  const workerCount = config.shardWorkers ?? 0;
+  if (workerCount > 0) await loader.load([{ name: "shards" }]);
+  const shardWorkers = await startShardWorkers(parts.all, workerCount, cleanups);
   void shardWorkers?.died.then(fail);
-  const proofVerifiers = createVerifiers(parts);
+  const proofVerifiers = createVerifiers(parts.all);
   cleanups.push({ name: "proof verifiers", run: proofVerifiers.stop });
   void proofVerifiers.failed.then(fail);
   proofVerifiers.onResult(options.onProofsVerified);
   const chain = { ...chainOf(genesis, config, modules), shardThreads: shardWorkers, proofVerifiers };
-  const application = await createApplication(chain, log);
+  const application = await createApplication(chain, log, loader);
   const startDue = (): void => application.ledger && proofVerifiers.startDue(application.ledger.modules);
   startDue();
   application.listen({ onExecuted: startDue });
@@ -115,6 +120,8 @@ export class Host implements LedgerHost, LedgerFacts {
   readonly #proofConditions: (() => boolean)[];
   #running: { readonly access: ChainAccess; readonly modules: ModuleHost } | undefined;
   #historyThread: HistoryThread | undefined;
+  /** NM11: starts the background work of the parts that have not begun it. */
+  #runModules: (() => void) | undefined;
   #history: NodeHistory | undefined;
   #builder: BuilderParts | undefined;
   #orderLinks: OrderLinks | undefined;
@@ -156,15 +163,22 @@ export class Host implements LedgerHost, LedgerFacts {
     this.#cleanupBefore.set("startModules", this.#cleanups.at(-1)?.name);
     const { config, bls, log, fail } = this.#options;
     const { parts, chain, application } = this.started;
-    const { ledger, certified, noteProofAwaited, loadModules } = application;
+    const { ledger, certified, noteProofAwaited, loadModules, catalog } = application;
     const { genesis, chainId, switches } = chain;
     const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
     const { store, own } = access;
-    const nodes = parts.map(({ node }) => node);
-    dropUncertified(nodes, { dataDirectory, height: trustedHeight, replayStarts: replayStartsOf(store), log });
-    this.#historyThread = await this.#startHistoryThread(access);
+    const newest = store.snapshots.heights.at(-1);
+    const manifest = newest === undefined ? undefined : store.snapshots.at(newest)?.manifest;
+    if (manifest !== undefined) await application.gate.loadDue(manifest);
+    const nodes = parts.all.map(({ node }) => node);
+    const rewinding = { dataDirectory, height: trustedHeight, replayStarts: replayStartsOf(store), log };
+    dropUncertified(nodes, rewinding);
+    const historyThread = await this.#startHistoryThread(access);
+    this.#historyThread = historyThread;
+    await historyThread?.load(parts.added);
     const shared = {
-      historyThread: this.#historyThread,
+      historyThread,
+      catalog,
       genesis,
       chainId,
       certified,
@@ -178,17 +192,30 @@ export class Host implements LedgerHost, LedgerFacts {
     };
     const contextOf =
       ledger && ((name: string) => ({ ...shared, noteProofAwaited, blobsGb, bls, own, ledger, loadModules, configured: switches[name] }));
-    const modules = createModuleHost(parts, contextOf);
+    const modules = createModuleHost(parts.all, contextOf);
+    let isStopped = false;
+    parts.follow(async (part, standIn) => {
+      if (!isStopped) await historyThread?.load([part.api.id]);
+      if (isStopped) return;
+      // HK9: a replay may reach a module that the newest snapshot lacks.
+      if (standIn.node.recorded === undefined) dropUncertified([part.node], rewinding);
+      modules.replace(part);
+      this.#runModules?.();
+    });
     application.listen(modules);
     this.#running = { access, modules };
-    this.#cleanups.push({ name: "modules", run: async () => modules.stop() });
+    this.#cleanups.push({
+      name: "modules",
+      run: async () => {
+        isStopped = true;
+        modules.stop();
+      },
+    });
     if (!config.rpc.history || ledger === undefined) return [];
-    const newest = store.snapshots.heights.at(-1);
-    const manifest = newest === undefined ? undefined : store.snapshots.at(newest)?.manifest;
     return lastHeightsOf(nodes, { dataDirectory, known: ledger.modules.known, manifest });
   }
 
-  async #startHistoryThread(access: ChainAccess): Promise<HistoryThread | undefined> {
+  async #startHistoryThread(access: ChainAccess): Promise<RunningHistoryThread | undefined> {
     const { config, threads, suite, storeEnd } = this.#options;
     const { ledger } = this.started.application;
     if (ledger === undefined || !config.rpc.history || !threads.hasOwn("history")) return undefined;
@@ -249,7 +276,15 @@ export class Host implements LedgerHost, LedgerFacts {
     const server = await startRpc({ ...this.#options, core, modules: modules.hosted });
     this.#cleanups.push({ name: "rpc", run: () => server.stop() });
     const ending = new AbortController();
-    for (const hosted of modules.hosted) hosted.node.run?.(viewOf(hosted, core), ending.signal).catch(fail);
+    const working = new Set<NodeModule>();
+    this.#runModules = () => {
+      for (const hosted of modules.hosted) {
+        if (ending.signal.aborted || working.has(hosted.node)) continue;
+        working.add(hosted.node);
+        hosted.node.run?.(viewOf(hosted, core), ending.signal).catch(fail);
+      }
+    };
+    this.#runModules();
     this.#cleanups.push({ name: "modules' work", run: async () => ending.abort() });
     return server.url;
   }

@@ -14,7 +14,7 @@ import type { BuilderAccess, BuilderEvents } from "../builder/interface.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import type { NodeApplication } from "../machine/application.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import type { ShardWorkers } from "../modules/interface.ts";
 import type { OwnValidator, ServiceContext } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -24,7 +24,7 @@ import type { Threads } from "../threads/threads.ts";
 export interface LedgerOptions {
   readonly config: NodeConfig;
   readonly genesis: Genesis;
-  readonly modules: readonly NodeModuleEntry[];
+  readonly modules: readonly ListedEntry[];
   readonly bls: BlsBackend;
   /** Undefined on a chain without sealed transactions. */
   readonly suite: SealingBackend | undefined;
@@ -84,6 +84,8 @@ export interface NodeLedger {
   readonly client: LedgerClient;
   /** For a start. The caller passes the reply's update to the client's view. */
   readonly replay: (request: LedgerRequest) => Promise<LedgerReply>;
+  /** NM10: the view checks a manifest only if the declarations of its modules are loaded. Undefined if they are. */
+  readonly declareModulesOf: (manifest: Uint8Array) => Promise<void> | undefined;
   /** Call it before the first step. */
   connect(submit: (input: ReplicaInput) => void): void;
   /** The driver calls it between its rounds. `isSettled`: no step waits for its write. */

@@ -3,6 +3,7 @@
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import { LedgerClient } from "../../engine/replica/ledger/client.ts";
 import { createLedgerView } from "../../engine/replica/ledger/view.ts";
+import { modulesOfManifest } from "../../ledger/snapshot.ts";
 import { replayingWith } from "../machine/recovery_start.ts";
 import { type Cleanup, runCleanups } from "../shutdown.ts";
 import { startLedgerHost } from "./host.ts";
@@ -27,6 +28,7 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
     host,
     client: new LedgerClient(createLedgerView(started.application.application, server.firstUpdate()), server.respond),
     replay: replayingWith(server, started.application.gate),
+    declareModulesOf: (manifest) => started.application.catalog.declareDue(modulesOfManifest(manifest)),
     connect(given) {
       submit = given;
     },

@@ -57,8 +57,10 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
   const opened = (await calls.ask(OPEN, [share(calls, "engine", engine, ENGINE_END)])) as Opened;
   const end = stubOf(calls, opened.end);
   const send = createRequestSender(end.onRequests);
-  const view: LedgerView = createLedgerView(await loadFormat(options, opened), opened.first);
+  const { format, declareModulesOf } = await loadFormat(options, opened);
+  const view: LedgerView = createLedgerView(format, opened.first);
   return {
+    declareModulesOf,
     host: hostOf(end, calls, storeReads),
     client: new LedgerClient(view, send),
     async replay(request) {

@@ -24,8 +24,8 @@ import type { TransactionCodeName } from "../../types/transactions/result_codes.
 import type { NodeConfig } from "../config/config.ts";
 import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.ts";
 import { switchesOf, withMembers, withSwitch } from "../config/switches.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
-import { createModuleLoader, type ModuleLoader } from "../modules/loader.ts";
+import type { ListedEntry } from "../modules/entry.ts";
+import { createModuleLoader, type ModuleCatalog, type ModuleLoader, type Named } from "../modules/loader.ts";
 import type { ExecutionListener, LedgerReader, ServiceContext } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
 import { type CertifiedAccounts, createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
@@ -40,6 +40,7 @@ export interface NodeApplication {
   /** NM10: whoever restores a snapshot or executes blocks must use it. */
   readonly gate: ModuleGate;
   readonly loadModules: ModuleLoader["load"];
+  readonly catalog: ModuleCatalog;
   /** RV1: that of the last executed block. */
   readonly revision: () => number;
   /** The time of the last block that this process has executed, or 0. Undefined where the application is no ledger. */
@@ -67,24 +68,35 @@ export interface ApplicationChain {
   readonly switches: Switches;
   /** E16: the file with the initial state, read if genesis has an origin. */
   readonly stateFile: string;
-  readonly modules: readonly NodeModuleEntry[];
+  readonly modules: readonly ListedEntry[];
   /** SH3: left out, all shards run on the caller's thread. No root depends on it. */
   readonly shardThreads?: LedgerOptions["shardThreads"];
   /** NM9: needed to execute blocks. */
   readonly proofVerifiers?: LedgerOptions["proofVerifiers"];
 }
 
-export function chainOf(genesis: Genesis, config: NodeConfig, modules: readonly NodeModuleEntry[]): ApplicationChain {
+export function chainOf(genesis: Genesis, config: NodeConfig, modules: readonly ListedEntry[]): ApplicationChain {
   return { genesis, chainId: chainIdOf(genesis), switches: switchesOf(config), stateFile: stateFileOf(config.genesis), modules };
+}
+
+/** NM10: the modules that the genesis and the configuration name. */
+export function modulesNamedBy({ genesis, switches }: Pick<ApplicationChain, "genesis" | "switches">): Named {
+  const hasMarkets = (genesis.markets ?? genesis.listings ?? switches.markets) !== undefined;
+  return [...(genesis.plan?.modules ?? []), ...(hasMarkets ? [{ name: "markets" }] : [])];
 }
 
 /** A fresh application at genesis. Throws CommandFailure "usage" for a genesis that no application of this release can start from, and for a module
  *  that the configuration cannot activate on this chain. */
-export async function createApplication(chain: ApplicationChain, log: Pick<Logger, "warn">): Promise<NodeApplication> {
+export async function createApplication(
+  chain: ApplicationChain,
+  log: Pick<Logger, "warn">,
+  given?: ModuleLoader,
+): Promise<NodeApplication> {
   const { genesis, chainId, switches, shardThreads, proofVerifiers } = chain;
   const hasher = await loadPairHasher(log);
   useHashPairs(hasher.hashPairs);
-  const loader = await createModuleLoader(chain.modules);
+  const loader = given ?? (await createModuleLoader(chain.modules));
+  await loader.load(modulesNamedBy(chain));
   const modules = loader.states;
   switch (genesis.application) {
     case "ledger": {
@@ -103,6 +115,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
         ledger: undefined,
         gate: OPEN_GATE,
         loadModules: loader.load,
+        catalog: loader,
         revision: () => revisionOf(genesis),
         certified: () => undefined,
         isCertifiedStale: () => false,
@@ -192,6 +205,7 @@ function ledgerApplication(ledger: Ledger, loader: ModuleLoader): NodeApplicatio
     ledger,
     gate,
     loadModules: loader.load,
+    catalog: loader,
     revision: () => ledger.modules.revision,
     blockTimeMs: () => blockTimeMs,
     certified: certified.encoded,
@@ -205,11 +219,11 @@ function ledgerApplication(ledger: Ledger, loader: ModuleLoader): NodeApplicatio
 }
 
 async function startLedger(stateFile: string, options: LedgerOptions, loader: ModuleLoader): Promise<Ledger> {
-  const { origin, plan } = options.genesis;
+  const { origin } = options.genesis;
   try {
     // The ledger keeps its options, and must not keep the state file with them.
     const unread = origin === undefined ? [] : [readStateFile(stateFile)];
-    await loader.load([...(plan?.modules ?? []), ...unread.flatMap(({ manifest }) => modulesOfManifest(manifest))]);
+    await loader.load(unread.flatMap(({ manifest }) => modulesOfManifest(manifest)));
     return createLedger({ ...options, readInheritance: () => unread.pop() ?? readStateFile(stateFile) });
   } catch (error) {
     if (error instanceof GenesisPlanError) throw new CommandFailure("usage", `genesis: its "plan" cannot be applied:\n${error.message}`);

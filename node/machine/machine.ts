@@ -28,7 +28,7 @@ import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
 import type { ChainAccess, ModuleProtocols, NodeLedger } from "../ledger/interface.ts";
 import { HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } from "../limits.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import { createDistance, type Distance } from "../network/distance_watch.ts";
 import type { Logger } from "../operator/logger.ts";
 import { socketBudget } from "../operator/open_files.ts";
@@ -43,7 +43,7 @@ import { chooseSnapshot, type OpenStore, openStoreAt, recoverFromStore, replayFo
 import { createSealingOptions, sealingKeyInUse } from "./sealing_setup.ts";
 
 export interface MachineOptions {
-  readonly modules: readonly NodeModuleEntry[];
+  readonly modules: readonly ListedEntry[];
   readonly passphrase: string | Passphrase;
   readonly log: Logger;
   /** The operator confirms that the data directory is the newest, so its missing counter is written again. */

@@ -3,6 +3,7 @@
 import type { Ledger } from "../../ledger/ledger.ts";
 import { modulesOfManifest } from "../../ledger/snapshot.ts";
 import { assert } from "../../types/assert.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { ModuleLoader } from "../modules/loader.ts";
 
 export interface ModuleGate {
@@ -31,8 +32,17 @@ export function gateLedger(ledger: Ledger, loader: ModuleLoader): { readonly gat
   }
 
   const ask = ledger.query as (name: string, ...given: unknown[]) => unknown;
+  /** The ledger misses every module whose declaration is still being imported. */
+  function askWhileLoading(name: string, given: readonly unknown[]): unknown {
+    if (name !== "missingModules") return name === "isAwaitingProofs" || ask(name, ...given);
+    const missing = ledger.query("missingModules");
+    const isInstalled = ({ declaration }: PlannedModule): boolean =>
+      loader.installed().some((each) => each.declarationHash === declaration);
+    return missing?.modules.every(isInstalled) === true ? undefined : missing;
+  }
+
   const guarded: Pick<Ledger, "execute" | "restore" | "query"> = {
-    query: ((name: string, ...given: unknown[]) => (!isReady && name === "isAwaitingProofs") || ask(name, ...given)) as Ledger["query"],
+    query: ((name: string, ...given: unknown[]) => (isReady ? ask(name, ...given) : askWhileLoading(name, given))) as Ledger["query"],
     execute(block) {
       // Inside the ledger, a module without handlers would only get its plan dropped, and this node alone would have another root.
       assert(isReady, "NM10: no block runs before the modules of the pending plan are loaded");

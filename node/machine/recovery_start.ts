@@ -23,7 +23,7 @@ import { Height } from "../../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
 import { openFailure, saveFailure } from "../driver/store_errors.ts";
 import { type ReplayedStore, replayStartsOf } from "../history/replay_starts.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import { type ListedEntry, loadEntries } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { ModuleGate } from "./module_gate.ts";
 
@@ -64,7 +64,7 @@ interface StoreRecoveryOptions extends ReplayOptions {
   readonly directory: string;
   readonly log: Logger;
   /** HK9: those whose histories go back when results are replaced. */
-  readonly modules: readonly NodeModuleEntry[];
+  readonly modules: readonly ListedEntry[];
   /** Called before that, to close the histories. */
   readonly onReplacing?: () => Promise<void>;
 }
@@ -100,7 +100,7 @@ export async function recoverFromStore(options: StoreRecoveryOptions): Promise<R
 async function dropWrongHistories({ modules, directory, log }: StoreRecoveryOptions, height: Height): Promise<void> {
   // With threads, the main thread needs this code for nothing else.
   const [{ loadNodeParts }, { dropWrong }] = await Promise.all([import("../modules/host.ts"), import("../history/rewind.ts")]);
-  const nodes = (await loadNodeParts(modules)).map(({ node }) => node);
+  const nodes = (await loadNodeParts(await loadEntries(modules))).map(({ node }) => node);
   try {
     dropWrong(nodes, { dataDirectory: directory, height, log });
   } catch (cause) {

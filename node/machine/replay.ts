@@ -18,7 +18,7 @@ import { runAll } from "../../types/pieces.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { readStateFile } from "../config/state_file.ts";
 import { createModuleLoader, type ModuleLoader } from "../modules/loader.ts";
-import { type ApplicationChain, requireStartable } from "./application.ts";
+import { type ApplicationChain, modulesNamedBy, requireStartable } from "./application.ts";
 import { loadBlsBackend } from "./bls_backend.ts";
 import { startEpochMachine } from "./epochs.ts";
 import { loadPairHasher } from "./pair_hasher.ts";
@@ -87,12 +87,10 @@ async function openLedger(
   loader: ModuleLoader,
   audit: LedgerOptions["audit"],
 ): Promise<Ledger> {
+  await loader.load(modulesNamedBy({ genesis, switches }));
   requireStartable(genesis, loader.states);
   const readInheritance = () => readStateFile(stateFile);
-  await loader.load([
-    ...(genesis.plan?.modules ?? []),
-    ...(genesis.origin === undefined ? [] : modulesOfManifest(readInheritance().manifest)),
-  ]);
+  if (genesis.origin !== undefined) await loader.load(modulesOfManifest(readInheritance().manifest));
   return createLedger({
     genesis,
     chainId,

@@ -11,6 +11,7 @@ import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";
 import type { OrderEvents, TriggersAt } from "../orders/interface.ts";
 import type { NodeCore } from "../rpc/core.ts";
+import type { RpcFailure } from "../rpc/http/errors.ts";
 import type { MountedRoutes } from "../rpc/http/serve.ts";
 import type { MetricKinds } from "../rpc/metrics/metric_kinds.ts";
 import type { ModuleService, ServiceContext } from "./service.ts";
@@ -40,8 +41,10 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
     /** HK9: the base names of the `HistoryRanges` that are derived from them. */
     readonly indexes?: readonly string[];
   };
-  /** Routes are served on every chain. While there is no service they should respond with "notFound". */
+  /** Routes are served from when the part is loaded. While there is no service they should respond with "notFound". */
   routes?(view: ModuleView<Service>): MountedRoutes;
+  /** NM2, for a stand-in: what the module's routes respond while it is inactive. A path may have parameters, and end in `/*`. */
+  readonly inactive?: { readonly paths: readonly string[]; readonly failure: RpcFailure };
   /** Adds to `GET /v1/status`. `fields` declares what the route itself does not; a field that neither declares is dropped. */
   readonly status?: { readonly fields?: Shape; read(view: ModuleView<Service>): object };
   /** Adds to `GET /v1/accounts/:id`, in the same way. */
@@ -56,8 +59,8 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   feeQuote?(view: ModuleView<Service>): FeeQuote;
   /** A question to every validator. Its response appears in that peer's status, under the module's name. */
   inquiry?(service: Service | undefined): Omit<Inquiry, "name">;
-  /** NM7: requests between nodes. `core.exchanges` sends them. */
-  readonly exchange?: Omit<Exchange, "respond"> & { respond(service: Service, request: Uint8Array): Promise<Uint8Array> };
+  /** NM7: requests between nodes. `core.exchanges` sends them. A stand-in announces the protocol, and has no `respond`. */
+  readonly exchange?: Omit<Exchange, "respond"> & { respond?(service: Service, request: Uint8Array): Promise<Uint8Array> };
 }
 
 export interface ShardWorkers extends ShardThreads {
@@ -110,6 +113,8 @@ export interface HostedModule {
   readonly name: string;
   readonly node: NodeModule;
   readonly service: ModuleService | undefined;
+  /** NM2: the module is not loaded yet. `node` and `service` are replaced when it is. */
+  readonly isStandIn?: boolean;
 }
 
 export const viewOf = (hosted: HostedModule, core: NodeCore): ModuleView => ({
@@ -119,10 +124,23 @@ export const viewOf = (hosted: HostedModule, core: NodeCore): ModuleView => ({
   },
 });
 
+/** NM2: returns a function that keeps the result of `create` until another module is loaded. */
+export function untilLoad<Result>(modules: readonly HostedModule[], create: () => Result): () => Result {
+  let kept: { readonly standIns: number; readonly result: Result } | undefined;
+  return () => {
+    let standIns = 0;
+    for (const { isStandIn } of modules) if (isStandIn === true) standIns += 1;
+    if (kept?.standIns !== standIns) kept = { standIns, result: create() };
+    return kept.result;
+  };
+}
+
 /** A chain has no triggers until their module is started. */
 export function triggersOf(modules: readonly HostedModule[]): TriggerEventSource {
-  const hosted = modules.find(({ node }) => node.triggerEvents !== undefined);
-  const source = (): TriggerEventSource => (hosted?.service && hosted.node.triggerEvents?.(hosted.service)) ?? NO_TRIGGERS;
+  function source(): TriggerEventSource {
+    const hosted = modules.find(({ node }) => node.triggerEvents !== undefined);
+    return (hosted?.service && hosted.node.triggerEvents?.(hosted.service)) ?? NO_TRIGGERS;
+  }
   return { first: () => source().first(), at: (height, account) => source().at(height, account) };
 }
 
@@ -133,6 +151,7 @@ export function exchangesOf(hosted: HostedModule): readonly Exchange[] {
   const { exchange } = hosted.node;
   if (exchange === undefined) return [];
   const respond: Exchange["respond"] = (request) =>
-    hosted.service === undefined ? Promise.reject(new Error(`${hosted.name} is not active`)) : exchange.respond(hosted.service, request);
+    (hosted.service && hosted.node.exchange?.respond?.(hosted.service, request)) ??
+    Promise.reject(new Error(`${hosted.name} is not active`));
   return [{ ...exchange, respond }];
 }

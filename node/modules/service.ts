@@ -13,6 +13,7 @@ import type { FastChoice } from "../../types/rpc/values.ts";
 import type { HistoryThread } from "../history/keeper.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
 import type { Logger } from "../operator/logger.ts";
+import type { ModuleCatalog, ModuleLoader } from "./loader.ts";
 
 /** The ledger after the last executed block, without the methods that change it. */
 export type LedgerReader = Omit<Ledger, "execute" | "restore" | "snapshot">;
@@ -39,7 +40,8 @@ export interface ServiceContext {
   readonly chainId: ChainId;
   readonly ledger: LedgerReader;
   /** NM10: left out where all modules are loaded. */
-  readonly loadModules?: ((modules: readonly { readonly id: number }[]) => Promise<void>) | undefined;
+  readonly loadModules?: ModuleLoader["load"] | undefined;
+  readonly catalog?: ModuleCatalog | undefined;
   /** Undefined until a header names a state that this process has executed. FF14: pass the input of a route with the parameter `fast`;
    *  without it, this is the newest state under a commit certificate. */
   readonly certified: (choice?: FastChoice) => CertifiedState | undefined;

@@ -10,12 +10,12 @@ import { peerWarningsOf } from "../config/peer_warnings.ts";
 import { withMembers } from "../config/switches.ts";
 import { chainOf, createApplication } from "../machine/application.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import { closedOf } from "../network/closed.ts";
 
 interface CheckOptions extends JsonChoice {
   readonly passphraseFile: string | undefined;
-  readonly modules: readonly NodeModuleEntry[];
+  readonly modules: readonly ListedEntry[];
 }
 
 /** Prints what would run, with warnings. Throws CommandFailure for what would prevent a start. */

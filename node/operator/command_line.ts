@@ -34,7 +34,7 @@ import { loadBlsBackend } from "../machine/bls_backend.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
 import { withApplication } from "../modules/application_file.ts";
 import { APPLICATION_OPTION } from "../modules/application_option.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import { type ListedEntry, loadEntries, type NodeModuleEntry } from "../modules/entry.ts";
 import { checkValidator } from "./check.ts";
 import { createGenesis, publicPartOf } from "./new_genesis.ts";
 import { describeOlderRevision, genesisModulesOf } from "./revision_text.ts";
@@ -177,7 +177,7 @@ function helpText(command: string | undefined): string {
 type Modules = readonly NodeModuleEntry[];
 
 /** The module list, and the production parts that a testnet's launcher replaces. */
-export type CommandLineOptions = Partial<ReplaceableParts> & { readonly modules: Modules };
+export type CommandLineOptions = Partial<ReplaceableParts> & { readonly modules: readonly ListedEntry[] };
 
 /** Runs one command and returns its exit code. Never rejects. */
 export async function runCommandLine(arguments_: readonly string[], options: CommandLineOptions): Promise<number> {
@@ -188,7 +188,7 @@ export async function runCommandLine(arguments_: readonly string[], options: Com
   }
   try {
     if (command === "keygen") return await keygen(rest);
-    if (command === "genesis") return await makeGenesis(rest, options.modules);
+    if (command === "genesis") return await makeGenesis(rest, await loadEntries(options.modules));
     if (command === "handover") return await handover(rest);
     return await run(arguments_, options);
   } catch (error) {

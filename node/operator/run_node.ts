@@ -8,14 +8,14 @@ import type { NodeConfig } from "../config/config.ts";
 import { passphraseOfText, readPassphrase } from "../config/passphrase.ts";
 import { withReadFailure } from "../driver/store_errors.ts";
 import type { ReplaceableParts } from "../machine/machine.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import { type RunningNode, startNode } from "../node.ts";
 import type { NodeExit } from "../shutdown.ts";
 import { requireFreeSpace, waitForFreeSpace } from "./free_space.ts";
 import type { Logger } from "./logger.ts";
 
 export interface RunOptions {
-  readonly modules: readonly NodeModuleEntry[];
+  readonly modules: readonly ListedEntry[];
   /** Used instead of `passphraseFile`. */
   readonly passphrase?: string | undefined;
   /** Read instead of the environment variable that the configuration names. */

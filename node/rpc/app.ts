@@ -4,10 +4,10 @@ import type { HttpBindings } from "@hono/node-server";
 import { Hono } from "hono";
 import { writeProgress } from "../../types/rpc/progress.ts";
 import { serveFeed } from "../feed/routes.ts";
-import { type HostedModule, viewOf } from "../modules/interface.ts";
+import { type HostedModule, untilLoad, viewOf } from "../modules/interface.ts";
 import type { NodeCore } from "./core.ts";
 import { viewRoutes } from "./diagnostics/why_height.ts";
-import { absent, busy, failureResponse } from "./http/errors.ts";
+import { absent, busy, failureResponse, moduleInactive } from "./http/errors.ts";
 import { allRoutesOf, type MountedRoutes, mountRoutes } from "./http/serve.ts";
 import { serveAccount } from "./routes/accounts.ts";
 import { serveBeaten } from "./routes/beaten.ts";
@@ -33,17 +33,39 @@ export interface RpcAppOptions {
   /** Z4: the server's connection limit, if the limit on open files lowers it. Event subscribers may use half of it, and order
    *  links a quarter. */
   readonly connectionsMax?: number;
+  /** Adds routes that the OpenAPI document does not list. */
+  readonly addPages?: ((app: Hono) => void) | undefined;
   /** Called for a bug of the node; the client sees only "internal". */
   readonly onError: (error: unknown) => void;
 }
 
 export function createRpcApp(options: RpcAppOptions): Hono {
   const { core, modules, requestsMax } = options;
+  const routesNow = createRoutes(options);
+  // Hono takes no route after its first request, so a module that is loaded later gets a new router (NM2).
+  const router = untilLoad(modules, () => {
+    const app = createRouter(routesNow(), options);
+    return { app, respond: app.fetch };
+  });
+  const { app } = router();
+  app.fetch = withProgress(
+    bounded((...request) => router().respond(...request), requestsMax),
+    core,
+  );
+  return app;
+}
+
+function createRouter(routes: MountedRoutes, options: RpcAppOptions): Hono {
+  const { core, modules } = options;
   const app = new Hono();
-  app.fetch = withProgress(bounded(app.fetch, requestsMax), core);
-  const routes = servedRoutes(options);
   const declarations = () => allRoutesOf(routes).map(({ route }) => route);
   mountRoutes(app, [serveOpenApi(declarations, core.identity.version), ...routes]);
+  for (const { name, node } of modules.filter(({ isStandIn }) => isStandIn === true)) {
+    const { inactive } = node;
+    if (inactive !== undefined) app.on(["GET", "POST"], [...inactive.paths], () => failureResponse(inactive.failure));
+    app.all(`/v1/modules/${name}/*`, () => failureResponse(moduleInactive(name)));
+  }
+  options.addPages?.(app);
   const ofModules = modules
     .map(({ name }) => `/v1/${name}`)
     .filter((path) => routes.some((each) => "route" in each && each.route.path === path));
@@ -61,9 +83,14 @@ export function createRpcApp(options: RpcAppOptions): Hono {
 }
 
 /** Every route of the node except its OpenAPI document. Of two routes that match a request, the earlier one handles it. */
-export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "connectionsMax">): MountedRoutes {
+export const servedRoutes = (options: RouteOptions): MountedRoutes => createRoutes(options)();
+
+type RouteOptions = Pick<RpcAppOptions, "core" | "modules" | "connectionsMax">;
+
+/** The function returns the routes for the modules that are loaded then. Routes with followers or budgets are made only once. */
+function createRoutes(options: RouteOptions): () => MountedRoutes {
   const { core, modules, connectionsMax = Number.POSITIVE_INFINITY } = options;
-  return [
+  const first = [
     ...transactionRoutes(core),
     ...detailsRoutes(core),
     ...statusRoutes(core, modules),
@@ -77,11 +104,18 @@ export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "
     ...viewRoutes(core),
     serveBeaten(core),
     serveMetrics(core, modules),
-    serveEvents(core, modules, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2))),
-    serveOrders(core, modules, connectionsMax),
-    serveFeed(core),
-    ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),
   ];
+  const events = serveEvents(core, modules, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2)));
+  const links = [serveOrders(core, modules, connectionsMax), serveFeed(core)];
+  const byPart = new Map<HostedModule["node"], MountedRoutes>();
+  function routesOf(hosted: HostedModule): MountedRoutes {
+    const { node } = hosted;
+    // The kernel's part comes last, and derives its routes from the declarations that are loaded.
+    const routes = (hosted === modules.at(-1) ? undefined : byPart.get(node)) ?? node.routes?.(viewOf(hosted, core)) ?? [];
+    byPart.set(node, routes);
+    return routes;
+  }
+  return () => [...first, events(), ...links, ...modules.flatMap(routesOf)];
 }
 
 /** CL43: the height is taken before the route runs, so that its response includes at least that block. */

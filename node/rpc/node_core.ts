@@ -65,8 +65,8 @@ export function createNodeCore(engine: EngineCore, parts: LedgerParts): NodeCore
 }
 
 function usageOf(engine: EngineCore, { config, modules, meters, application: { ledger } }: LedgerParts): UsageCore {
-  const fileKinds = modules.hosted.flatMap(({ node }) => node.fileKinds ?? []);
-  const look = () => readDiskUsage(config.dataDirectory, fileKinds);
+  const fileKinds = () => modules.hosted.flatMap(({ node }) => node.fileKinds ?? []);
+  const look = () => readDiskUsage(config.dataDirectory, fileKinds());
   return {
     meters: { ...engine.diskMeters, executions: meters.executions, results: meters.results },
     disk: watchDiskUsage(look, () => performance.now()),

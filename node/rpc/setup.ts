@@ -24,8 +24,8 @@ export function startRpc(options: {
     ...RPC_LIMITS,
     connectionsMax,
     onError: (error) => log.error({ err: error }, "request failed"),
+    addPages: config.rpc.dashboard ? addDashboard : undefined,
   });
-  if (config.rpc.dashboard) addDashboard(app);
   const respond = app.fetch;
   app.fetch = (...request) => {
     beforeRequest?.();

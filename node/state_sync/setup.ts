@@ -51,6 +51,7 @@ export function startNodeStateSync(
     syncClient,
     log,
     submit: inputs.submit,
+    declareModulesOf: machine.ledger.declareModulesOf,
     rules: {
       planOf: application.planOf,
       chainId: identity.chainId,

@@ -15,6 +15,7 @@ import type { Network } from "../../p2p/interface.ts";
 import { writeError } from "../../storage/errors.ts";
 import type { Store } from "../../storage/interface.ts";
 import { unreachable } from "../../types/assert.ts";
+import { concatBytes } from "../../types/bytes.ts";
 import type { Height } from "../../types/ids.ts";
 import { MissingModulesError } from "../../types/modules/missing_modules.ts";
 import { saveFailure } from "../driver/store_errors.ts";
@@ -56,6 +57,8 @@ export function startStateSync(options: {
   readonly network: Pick<Network, "peers" | "penalize">;
   readonly syncClient: () => Pick<SyncClient, "perform">;
   readonly submit: (input: ReplicaInput) => void;
+  /** NM10: undefined if `rules.planOf` can check the manifest now. */
+  readonly declareModulesOf?: (manifest: Uint8Array) => Promise<void> | undefined;
   readonly rules: Omit<StateSyncOptions, "firstRequestId" | "validatorOf" | "own">;
   readonly log: Pick<Logger, "info" | "warn">;
   /** Everything was loaded and is on disk. */
@@ -82,6 +85,14 @@ export function startStateSync(options: {
       return options.onFailure(error);
     }
     notify();
+  }
+
+  function stepWhenLoaded(input: StateSyncInput): void {
+    const offer = input.type === "response" && "manifest" in input.response ? input.response : undefined;
+    // The first chunk is the name of the DKG state.
+    const loading = offer && options.declareModulesOf?.(concatBytes(offer.manifest.slice(1)));
+    if (loading === undefined) step(input);
+    else void loading.then(() => step(input)).catch(options.onFailure);
   }
 
   function notify(): void {
@@ -166,7 +177,7 @@ export function startStateSync(options: {
     take(input) {
       if (input.type === "peerStatus" || input.type === "peerGone") step(input);
       const isOurs = (input.type === "response" || input.type === "requestFailed") && input.requestId >= FIRST_REQUEST_ID;
-      if (isOurs) step(input);
+      if (isOurs) stepWhenLoaded(input);
       return isOurs;
     },
     perform(effect) {

@@ -1,6 +1,6 @@
 /** A part of a node that can run on a thread of its own, and what such a thread exchanges with the main thread beside the part's messages. */
 
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
 import type { ThreadName } from "./count.ts";
 import type { ErrorData } from "./errors.ts";
@@ -13,7 +13,7 @@ export interface PartContext<Setup, ToPart, FromPart> {
   readonly log: Logger;
   readonly hasOwnThread: boolean;
   /** The node's module list, with the operator's application. A thread imports it anew, which takes time and memory. */
-  readonly loadModules: () => Promise<readonly NodeModuleEntry[]>;
+  readonly loadModules: () => Promise<readonly ListedEntry[]>;
   /** Ends the node. */
   readonly fail: (error: unknown) => void;
 }

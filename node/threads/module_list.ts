@@ -5,17 +5,20 @@ import { CommandFailure, usageFailure } from "../../command/failure.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
 import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import { readBytesSync } from "../config/text_file.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import { isDeferred, type ListedEntry, loadEntries } from "../modules/entry.ts";
 
 export interface ModuleListData {
   readonly labels: readonly string[];
+  /** NM2: the labels of the entries that are not imported yet. The thread imports the others at once. */
+  readonly deferred: readonly string[];
   readonly applicationFile: string | undefined;
 }
 
-const labelOf = ({ api }: NodeModuleEntry): string => `${api.name} (id ${api.id}, version ${api.version})`;
+const labelOf = ({ api }: ListedEntry): string => `${api.name} (id ${api.id}, version ${api.version})`;
 
-export const describeModules = (modules: readonly NodeModuleEntry[]): ModuleListData => ({
+export const describeModules = (modules: readonly ListedEntry[]): ModuleListData => ({
   labels: modules.map(labelOf),
+  deferred: modules.filter(isDeferred).map(labelOf),
   applicationFile: modules.find(({ file }) => file !== undefined)?.file,
 });
 
@@ -37,12 +40,13 @@ export function requireSameCode({ applicationFile }: ModuleListData): void {
 }
 
 /** Throws CommandFailure "usage" for a module that exists only in the main thread's memory. */
-export async function reloadModules(data: ModuleListData, builtIn: readonly NodeModuleEntry[]): Promise<readonly NodeModuleEntry[]> {
+export async function reloadModules(data: ModuleListData, builtIn: readonly ListedEntry[]): Promise<readonly ListedEntry[]> {
   const file = data.applicationFile;
   const known = file === undefined ? builtIn : await (await import("../modules/application_file.ts")).withApplication(builtIn, file);
-  return data.labels.map((label) => {
+  const entries = data.labels.map(async (label) => {
     const entry = known.find((each) => labelOf(each) === label);
-    if (entry !== undefined) return entry;
+    if (entry !== undefined) return data.deferred.includes(label) ? [entry] : loadEntries([entry]);
     throw usageFailure(`a thread cannot load the module ${label}; name its file with --application, or set "threads" to 0`);
   });
+  return (await Promise.all(entries)).flat();
 }

@@ -9,7 +9,7 @@ import { PROJECT_ROOT } from "../../command/paths.ts";
 import { prebuiltWorker, THREAD_PROGRAM } from "../../command/prebuild.ts";
 import { assert } from "../../types/assert.ts";
 import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS, THREAD_RESOURCE_LIMITS } from "../limits.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import type { Logger } from "../operator/logger.ts";
 import { BUSY_NOTE_MS, type BusyTimes, busySecondsOf, createBusyCell, noteBusyTime } from "./busy_time.ts";
 import { defaultThreads, ownCores, THREAD_NAMES, type ThreadName } from "./count.ts";
@@ -51,7 +51,7 @@ export interface Threads extends BusyTimes {
 export interface ThreadsOptions {
   /** Undefined: it follows the cores. */
   readonly count: number | undefined;
-  readonly modules: readonly NodeModuleEntry[];
+  readonly modules: readonly ListedEntry[];
   readonly log: Logger;
   /** A file that calls `runThread`. Default: that of the release. */
   readonly program?: URL | undefined;

@@ -6,7 +6,7 @@ import { saveCompileCache } from "../../command/compile_cache.ts";
 import { useResolver } from "../../command/names/resolver.ts";
 import { assert } from "../../types/assert.ts";
 import { useNativeBytes } from "../machine/native_bytes.ts";
-import type { NodeModuleEntry } from "../modules/entry.ts";
+import type { ListedEntry } from "../modules/entry.ts";
 import { BUSY_NOTE_MS, noteBusyTime } from "./busy_time.ts";
 import type { ThreadName } from "./count.ts";
 import { errorToData } from "./errors.ts";
@@ -17,7 +17,7 @@ import { createThreadLog } from "./thread_log.ts";
 
 export interface ThreadProgram {
   readonly parts: Partial<Record<ThreadName, () => Promise<(context: never) => RunningPart | Promise<RunningPart>>>>;
-  readonly modules: () => Promise<readonly NodeModuleEntry[]>;
+  readonly modules: () => Promise<readonly ListedEntry[]>;
 }
 
 /** A part imports code also after it has started. Saving costs nothing if there is no new code. */

@@ -28,7 +28,10 @@ export interface EmbeddedNode extends HostedNode, AsyncDisposable {
 export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
   // The rest does not load on an unsupported platform.
   await requireSupportedPlatform();
-  const [{ hostNode }, { createClient }] = await Promise.all([import("../../node/embedded/host.ts"), import("../../client/index.ts")]);
+  const [{ hostNode }, { createClient }] = await Promise.all([
+    import("../../node/embedded/host.ts"),
+    import("../../client/modules/client.ts"),
+  ]);
   const { account, ...ofNode } = { ...options };
   // A wrong account is refused before the node starts. Creating a client makes no request.
   createClient({ account });

@@ -25,9 +25,9 @@ export interface BundleKind {
 }
 
 export const NODE_BUNDLE: BundleKind = {
-  base: ["node/operator/command_line.ts", "modules/index.ts"],
+  base: ["node/operator/command_line.ts", "modules/list.ts"],
   eager:
-    /\bimport\(("[./]+\/(?:(?:\w+\/)?node|\w+\/node\/index|(?:markets|members|builders)\/state\/index|validator_process|node\/embedded\/thread|node\/operator\/\w+)\.[jt]s")\)/g,
+    /\bimport\(("[./]+\/(?:(?:(?:members|builders|symbols|rent)\/)?node|(?:fees|namespaces)\/node\/index|(?:members|builders)\/state\/index|validator_process|node\/embedded\/thread|node\/operator\/\w+)\.[jt]s")\)/g,
   isOfNode: true,
 };
 export const THREAD_BUNDLE: BundleKind = { isOfNode: true };

@@ -1,6 +1,6 @@
 /** The process of one validator or builder in a testnet. */
 
-import { MODULES } from "../../modules/index.ts";
+import { LISTED_MODULES } from "../../modules/list.ts";
 import { launch } from "../../testnet/launcher.ts";
 
-launch(MODULES);
+launch(LISTED_MODULES);

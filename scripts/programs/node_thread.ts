@@ -8,5 +8,5 @@ runThread({
     history: async () => (await import("../../node/history/thread/part.ts")).runHistory,
     admission: async () => (await import("../../node/ingress/thread/part.ts")).admissionPart,
   },
-  modules: async () => (await import("../../modules/index.ts")).MODULES,
+  modules: async () => (await import("../../modules/list.ts")).LISTED_MODULES,
 });

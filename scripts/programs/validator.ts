@@ -3,7 +3,7 @@
 import { asksForHelp } from "../../command/options.ts";
 import { runCommand } from "../../command/run.ts";
 import { findSubcommand } from "../../command/sdk/commands.ts";
-import { MODULES } from "../../modules/index.ts";
+import { LISTED_MODULES } from "../../modules/list.ts";
 import { COMMANDS, runCommandLine } from "../../node/operator/command_line.ts";
 
 await runCommand({
@@ -12,7 +12,9 @@ await runCommand({
     const [name] = args;
     if (name === "genesis" && args.some((word) => /^--venue(=|$)/.test(word)) && !asksForHelp(args))
       return (await import("../../exchange/cli/operators/genesis.ts")).runVenueGenesis(args.slice(1));
-    const ofModule = COMMANDS.some((own) => own === name) ? undefined : await findSubcommand(MODULES, { program: "validator", name });
-    return ofModule?.(args) ?? runCommandLine(args, { modules: MODULES });
+    const ofModule = COMMANDS.some((own) => own === name)
+      ? undefined
+      : await findSubcommand(LISTED_MODULES, { program: "validator", name });
+    return ofModule?.(args) ?? runCommandLine(args, { modules: LISTED_MODULES });
   },
 });

@@ -3,8 +3,8 @@
 
 import { isMainThread } from "node:worker_threads";
 import { runCommand } from "../../command/run.ts";
-import { MODULES } from "../../modules/index.ts";
+import { LISTED_MODULES } from "../../modules/list.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 
-if (isMainThread) await runCommand({ name: "validator", run: (args) => runCommandLine(args, { modules: MODULES }) });
-else void (await import("../../node/embedded/thread.ts")).runNodeThread(MODULES);
+if (isMainThread) await runCommand({ name: "validator", run: (args) => runCommandLine(args, { modules: LISTED_MODULES }) });
+else void (await import("../../node/embedded/thread.ts")).runNodeThread(LISTED_MODULES);

@@ -1,5 +1,6 @@
 /** The RPC routes of markets. Prices are in ticks, sizes in lots, and money is in scaled base units. */
 
+import { resultProofRoute } from "../../../types/rpc/receipt_proof.ts";
 import { defineRoute, parameter } from "../../../types/rpc/route.ts";
 import {
   accountParameter,
@@ -9,7 +10,6 @@ import {
   extensible,
   fast,
   HEIGHT_MAX,
-  hashParameter,
   height,
   LIST_MAX,
   nextPage,
@@ -365,20 +365,15 @@ export const marketEventRoute = defineRoute({
 const marketProof = certifiedProof.named("MarketProof");
 
 export const receiptProofRoute = defineRoute({
-  method: "GET",
-  path: "/v1/transactions/:hash/proof",
-  summary: "The proof of a transaction's result, on a chain with markets or with any module of an upgrade plan",
+  ...resultProofRoute,
   parameters: {
-    hash: hashParameter,
-    waitMs: parameter(t.integer(0, 10_000).describe("how long to wait for a certified state that has it"), { isOptional: true }),
+    ...resultProofRoute.parameters,
     account: parameter(t.account.describe("with `order`: its owner"), { isOptional: true, error: SUBACCOUNT }),
     subaccount: parameter(t.u16.describe("with `order`: its subaccount"), { default: 0, error: SUBACCOUNT }),
     order: parameter(t.integer(0, ORDER_ID_MAX - 1).describe("an order that the transaction placed; adds its status"), {
       isOptional: true,
     }),
-    fast,
   },
-  advice: "send the hash that submit returned",
   response: t
     .object({ ...certifiedProof.shape, order: t.optional(orderRoute.response).describe("not proven; left out: the node knows none") })
     .named("ReceiptProof"),

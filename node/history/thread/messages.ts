@@ -21,6 +21,14 @@ export interface KeeperRequest {
   readonly args: readonly unknown[];
 }
 
+/** NM10: imports the declarations and the keepers of deferred modules. */
+export interface LoadRequest {
+  readonly id?: number;
+  readonly modules: readonly number[];
+}
+
+export type HistoryRequest = KeeperRequest | LoadRequest;
+
 export type Members = readonly { readonly name: string; readonly isMethod: boolean }[];
 
 export type StateByKeeper = ReadonlyMap<string, Required<Pick<Keeper, "bytes" | "gaps">>>;

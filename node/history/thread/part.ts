@@ -4,15 +4,18 @@ import { withAllVersions } from "../../../ledger/upgrades/known_modules.ts";
 import { assert } from "../../../types/assert.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import { loadSealingBackend } from "../../machine/sealing_backend.ts";
+import { isDeferred, type ListedEntry, loadEntries } from "../../modules/entry.ts";
 import type { Part } from "../../threads/interface.ts";
 import { ACCOUNTS_KEEPER } from "../accounts_keeper.ts";
 import { workWithoutRests } from "../background.ts";
 import { createContents, type ReadContents } from "../contents.ts";
-import type { Keeper, LedgerReads } from "../keeper.ts";
+import type { Keeper, KeeperKind, LedgerReads } from "../keeper.ts";
 import { EVENTS_KEEPER } from "../module_events.ts";
-import type { HistorySetup, KeeperRequest, KeeperResponse, Members } from "./messages.ts";
+import { RECEIPTS_KEEPER } from "../receipts/keeper.ts";
+import type { HistoryRequest, HistorySetup, KeeperRequest, KeeperResponse, Members } from "./messages.ts";
 import { openReads, outcomeOf, type Read } from "./reads.ts";
 import { createRemoteStore } from "./remote_store.ts";
 import type { StoreReads } from "./store_reads.ts";
@@ -20,17 +23,22 @@ import type { StoreReads } from "./store_reads.ts";
 const SIZES_MS = 1_000;
 const KNOWN_KEYS_MAX = 32_768;
 
-export const runHistory: Part<HistorySetup, KeeperRequest, KeeperResponse> = async ({ setup, port, log, loadModules, fail }) => {
+export const runHistory: Part<HistorySetup, HistoryRequest, KeeperResponse> = async ({ setup, port, log, loadModules, fail }) => {
   workWithoutRests();
   const modules = await loadModules();
-  const ofModules = await Promise.all(modules.flatMap((entry) => entry.history?.() ?? []));
-  const kinds = [ACCOUNTS_KEEPER, EVENTS_KEEPER, ...ofModules.map(({ history }) => history)];
+  const kinds: KeeperKind<never, Keeper, typeof context>[] = [ACCOUNTS_KEEPER, EVENTS_KEEPER, RECEIPTS_KEEPER];
+  const known: ModuleApi[] = [];
   const readStore = openReads<StoreReads>(setup.storeEnd, fail);
   const store = createRemoteStore(readStore);
   const contents = withRemoteAccounts(await decoderOf(setup, readStore), openReads<LedgerReads>(setup.ledgerEnd, fail));
-  const known = withAllVersions(modules).map(({ api }) => api);
   const context = { dataDirectory: setup.dataDirectory, store, log, fail, contents, ledger: { modules: { known } } };
   const keepers = new Map<string, Keeper>();
+
+  async function load(listed: readonly ListedEntry[]): Promise<void> {
+    const entries = await loadEntries(listed);
+    for (const { history } of await Promise.all(entries.flatMap((entry) => entry.history?.() ?? []))) kinds.push(history);
+    known.push(...withAllVersions(entries).map(({ api }) => api));
+  }
 
   function open(name: string, given: unknown): Members {
     const kind = kinds.find((each) => each.name === name);
@@ -58,9 +66,12 @@ export const runHistory: Part<HistorySetup, KeeperRequest, KeeperResponse> = asy
     outcomeOf(() => port.trySend({ stateByKeeper: new Map([...keepers].map(([name, { bytes, gaps = [] }]) => [name, { bytes, gaps }])) }));
   }
 
+  await load(modules.filter((entry) => !isDeferred(entry)));
   port.listen((request) => {
-    if (request.id === undefined) run(request);
-    else port.send({ id: request.id, ...outcomeOf(() => run(request)) });
+    const respond = (call: () => unknown): unknown =>
+      request.id === undefined ? call() : port.send({ id: request.id, ...outcomeOf(call) });
+    if ("keeper" in request) respond(() => run(request));
+    else void load(modules.filter(({ api }) => request.modules.includes(api.id))).then(() => respond(() => undefined), fail);
   });
   const timer = setInterval(sendSizes, SIZES_MS);
   return { stop: () => clearInterval(timer) };

@@ -4,7 +4,7 @@ import { CommandFailure } from "../../../command/failure.ts";
 import { type Port, transferOf } from "../../threads/port.ts";
 import type { Threads } from "../../threads/threads.ts";
 import type { HistoryThread, Keeper, Kept, LedgerReads } from "../keeper.ts";
-import type { HistorySetup, KeeperRequest, KeeperResponse, Members, StateByKeeper } from "./messages.ts";
+import type { HistoryRequest, HistorySetup, KeeperRequest, KeeperResponse, Members, StateByKeeper } from "./messages.ts";
 import { type Outcome, offerReads, type ReadsEnd, type ServedReads, unwrap } from "./reads.ts";
 import type { StoreReads } from "./store_reads.ts";
 
@@ -26,10 +26,16 @@ export interface HistoryThreadOptions extends Omit<HistorySetup, "ledgerEnd" | "
   readonly store: StoreReads | ReadsEnd;
 }
 
+export interface RunningHistoryThread extends HistoryThread {
+  /** NM10: the keeper of a deferred module can be opened, and its events decoded, only after this. It takes ids. */
+  load(modules: readonly number[]): Promise<unknown>;
+  stop(): Promise<void>;
+}
+
 const WAIT_MS = 1;
 
 /** Stop it after its keepers. */
-export async function startHistoryThread(options: HistoryThreadOptions): Promise<HistoryThread & { stop(): Promise<void> }> {
+export async function startHistoryThread(options: HistoryThreadOptions): Promise<RunningHistoryThread> {
   const { threads, ledger, limits, store, ...given } = options;
   const served: ServedReads<never>[] = [];
   const serveHere = <Reads>(offer: ServedReads<Reads>, reads: Reads): ReadsEnd => {
@@ -40,7 +46,7 @@ export async function startHistoryThread(options: HistoryThreadOptions): Promise
   const storeEnd = "wire" in store ? store : serveHere(offerReads<StoreReads>(threads.fail), store);
   const setup = { ...given, storeEnd, ledgerEnd: serveHere(offerReads<LedgerReads>(threads.fail), ledger) };
   const transfer = [...transferOf(setup.storeEnd), ...transferOf(setup.ledgerEnd)];
-  const part = threads.start<HistorySetup, KeeperRequest, KeeperResponse>({
+  const part = threads.start<HistorySetup, HistoryRequest, KeeperResponse>({
     name: "history",
     setup,
     transfer,
@@ -57,7 +63,11 @@ export async function startHistoryThread(options: HistoryThreadOptions): Promise
     close();
     throw error;
   });
-  return { open: ({ name }, own) => openRemote(caller, name, own), stop: () => part.stop().finally(close) };
+  return {
+    open: ({ name }, own) => openRemote(caller, name, own),
+    load: (modules) => caller.ask({ modules }),
+    stop: () => part.stop().finally(close),
+  };
 }
 
 interface CallerOptions extends HistoryLimits, Pick<Threads, "fail"> {
@@ -67,12 +77,12 @@ interface CallerOptions extends HistoryLimits, Pick<Threads, "fail"> {
 
 class Caller {
   stateByKeeper: StateByKeeper = new Map();
-  readonly #port: Port<KeeperRequest, KeeperResponse>;
+  readonly #port: Port<HistoryRequest, KeeperResponse>;
   readonly #options: CallerOptions;
   readonly #open = new Map<number, (outcome: Outcome) => void>();
   #nextId = 0;
 
-  constructor(port: Port<KeeperRequest, KeeperResponse>, options: CallerOptions) {
+  constructor(port: Port<HistoryRequest, KeeperResponse>, options: CallerOptions) {
     this.#port = port;
     this.#options = options;
     port.listen((response) => {
@@ -83,12 +93,12 @@ class Caller {
     });
   }
 
-  tell(request: KeeperRequest, bytes: number): void {
+  tell(request: HistoryRequest, bytes: number): void {
     this.#waitUntil(() => this.#port.hasRoom && this.#open.size < this.#options.openAsksMax);
     this.#port.send(request, { bytes });
   }
 
-  ask(request: KeeperRequest): Promise<unknown> {
+  ask(request: HistoryRequest): Promise<unknown> {
     return new Promise<Outcome>((resolve) => this.#request(request, resolve)).then(unwrap);
   }
 
@@ -99,7 +109,7 @@ class Caller {
     return unwrap(outcomes[0] as Outcome);
   }
 
-  #request(request: KeeperRequest, onOutcome: (outcome: Outcome) => void): void {
+  #request(request: HistoryRequest, onOutcome: (outcome: Outcome) => void): void {
     const id = this.#nextId++;
     this.tell({ ...request, id }, 0);
     this.#open.set(id, onOutcome);

@@ -16,14 +16,14 @@ export interface NodeVerifiers extends ProofVerifiers {
   stop(): Promise<void>;
 }
 
+/** The caller may replace elements of `parts` later. */
 export function createVerifiers(parts: readonly NodePart[]): NodeVerifiers {
-  const owners = parts.filter(({ node }) => node.proofVerifier !== undefined);
   const running = new Map<string, Verifier>();
   const { promise: failed, resolve: onFailure } = Promise.withResolvers<Error>();
   let wake = (): void => undefined;
 
   function verifierOf(module: string): Verifier {
-    const file = owners.find(({ api }) => api.name === module)?.node.proofVerifier;
+    const file = parts.find(({ api }) => api.name === module)?.node.proofVerifier;
     assert(file !== undefined, `NM9: the node part of ${module} names its verifier`);
     const verifier = running.get(module) ?? new Verifier({ module, file, onFailure, onResult: () => wake() });
     running.set(module, verifier);
@@ -34,7 +34,8 @@ export function createVerifiers(parts: readonly NodePart[]): NodeVerifiers {
     poll: (module, job) => verifierOf(module).poll(job),
     wait: (module, job) => verifierOf(module).wait(job),
     startDue(modules) {
-      for (const { api } of owners) if (!running.has(api.name) && isActiveOrPlanned(api, modules)) verifierOf(api.name);
+      for (const { api, node } of parts)
+        if (node.proofVerifier !== undefined && !running.has(api.name) && isActiveOrPlanned(api, modules)) verifierOf(api.name);
     },
     failed,
     onResult(consumer) {

@@ -33,6 +33,11 @@ export function absent(missing: Missing, message: string, advice: string): RpcFa
   return { ...notFound(message, advice), missing };
 }
 
+export function moduleInactive(name: string): RpcFailure {
+  const failure = notFound(`the module "${name}" is not active on this chain`, "/v1/modules lists the active modules and the pending plan");
+  return { ...failure, code: "moduleInactive" };
+}
+
 /** E36: the node has pruned this height. The error names the peers that have it, those with the longest history first. */
 export function pruned(height: Height, core: BlockHolders): RpcFailure {
   const { oldestHeight, peers, archives = [] } = core;

@@ -1,7 +1,7 @@
 /** The node's Prometheus metrics. Everything is read during a scrape, and nothing is updated between scrapes. The help texts are
  *  the source of docs/reference/metrics.md. */
 
-import { Registry } from "prom-client";
+import { type Metric, Registry } from "prom-client";
 import type { VotingState } from "../../../types/rpc/status.ts";
 import { addFeedMetrics } from "../../feed/metrics.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
@@ -46,6 +46,16 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   addLedgerMetrics(kinds, core);
   addProcessMetrics(register);
   return register;
+}
+
+/** NM2: adds the metrics of a module that was loaded later. They replace those of its stand-in that have the same name. */
+export function addLaterMetrics(register: Registry, hosted: HostedModule, core: NodeCore): void {
+  const own = new Registry();
+  hosted.node.addMetrics?.(metricKindsOf(own), viewOf(hosted, core));
+  for (const metric of own.getMetricsAsArray()) {
+    register.removeSingleMetric(metric.name);
+    register.registerMetric(metric as unknown as Metric);
+  }
 }
 
 /** Z20: a state that is unknown has no sample. */

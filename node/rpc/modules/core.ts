@@ -6,7 +6,7 @@ import type { ModuleEventHistory } from "../../history/module_events.ts";
 import type { ModuleService, ServiceContext } from "../../modules/service.ts";
 import type { DroppedPlan } from "./dropped_plan.ts";
 
-export interface ModulesCore extends ModuleService, Pick<ServiceContext, "chainId" | "ledger" | "certified" | "loadModules"> {
+export interface ModulesCore extends ModuleService, Pick<ServiceContext, "chainId" | "ledger" | "certified" | "loadModules" | "catalog"> {
   readonly isValidator: boolean;
   readonly droppedPlan: DroppedPlan;
   /** Undefined on a node that keeps no history. */

@@ -27,7 +27,7 @@ export const kernelNode: NodeModule<ModulesCore> = {
 };
 
 function start(context: ServiceContext): ModulesCore {
-  const { chainId, ledger, certified, loadModules, dataDirectory, keepsHistory, log, own } = context;
+  const { chainId, ledger, certified, loadModules, catalog, dataDirectory, keepsHistory, log, own } = context;
   const events = keepsHistory ? openKeeper(EVENTS_KEEPER, chainId, context) : undefined;
   const droppedPlan = openDroppedPlan({ chainId, dataDirectory, log });
   let quietUntilMs = 0;
@@ -36,6 +36,7 @@ function start(context: ServiceContext): ModulesCore {
     ledger,
     certified,
     loadModules,
+    catalog,
     isValidator: own !== undefined,
     droppedPlan,
     events: events?.ask,

@@ -7,7 +7,7 @@ import { findPrefixError } from "../../../types/modules/key_prefix.ts";
 import { eventsRouteOf, FILTER_PREFIX, KEY_PREFIX, queryRouteOf, tableRoutesOf, takesFast } from "../../../types/rpc/module_routes.ts";
 import { keyOfEvents } from "../../history/module_events.ts";
 import { findOutputError } from "../../modules/query_output.ts";
-import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
+import { badRequest, busy, failureResponse, moduleInactive, notFound, type RpcFailure } from "../http/errors.ts";
 import { type MountedRoutes, type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 import { serveDeposits } from "./deposits.ts";
@@ -49,17 +49,12 @@ function routesOfVersion(api: ModuleApi, core: ModulesCore, routesOf: (served: S
     route,
     handle(context, next) {
       const version = findActive()?.api.version;
-      if (version === undefined) return failureResponse(inactive(api));
+      if (version === undefined) return failureResponse(moduleInactive(api.name));
       // The active version may have a route of the same path.
       return version === api.version ? handle(context, next) : next().then(() => context.res);
     },
   }));
 }
-
-const inactive = ({ name }: ModuleApi): RpcFailure => ({
-  ...notFound(`the module "${name}" is not active on this chain`, "/v1/modules lists the active modules and the pending plan"),
-  code: "moduleInactive",
-});
 
 const NOT_CERTIFIED: RpcFailure = {
   status: 503,

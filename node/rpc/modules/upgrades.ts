@@ -11,6 +11,7 @@ import { revision } from "../../../types/modules/revision.ts";
 import { type PlannedModule, signedPlanCodec, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
 import { depositsRoute } from "../../../types/rpc/deposits.ts";
 import { modulesRoute, planCheckRoute } from "../../../types/rpc/module_routes.ts";
+import { installedVersionOf } from "../../modules/loader.ts";
 import { bodyOf } from "../http/body.ts";
 import { absent, badRequest, failureResponse } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -21,14 +22,21 @@ export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, plan
   serve(route, () => failureResponse(absent("ledger", "this chain has no modules", 'only the application "ledger" runs them'))),
 );
 
+/** The routes are made again when a module is loaded, and the budgets of trials must outlast that. */
+const TRIALS = new WeakMap<
+  ModulesCore,
+  { readonly trialOf: ReturnType<typeof createTrials>; readonly unsignedTrialOf: ReturnType<typeof createUnsignedTrials> }
+>();
+
 export function upgradeRoutes(core: ModulesCore): ServedRoute[] {
   const { chainId, ledger, droppedPlan } = core;
-  const [trialOf, unsignedTrialOf] = [createTrials(core), createUnsignedTrials(core)];
-  const list = serve(modulesRoute, () => {
+  const { trialOf, unsignedTrialOf } = TRIALS.get(core) ?? { trialOf: createTrials(core), unsignedTrialOf: createUnsignedTrials(core) };
+  TRIALS.set(core, { trialOf, unsignedTrialOf });
+  function describe() {
     const { modules: reader, height } = ledger;
     const { pending, last, nextSequence, signers } = reader.upgrades;
     const modules = reader.active.map(({ api, fromHeight, account, planned }) => ({
-      ...versionOf(api),
+      ...installedVersionOf(api),
       fromHeight: Height.of(fromHeight),
       account,
       parameters: parametersOf(planned, api),
@@ -37,14 +45,20 @@ export function upgradeRoutes(core: ModulesCore): ServedRoute[] {
     const plan = pending === undefined ? null : describePlan(pending, reader.known);
     const reason = last?.isApplied === false ? droppedPlan.reasonAt(last.plan.height) : undefined;
     const lastPlan = last === undefined ? null : { ...describePlan(last.plan, reader.known), isApplied: last.isApplied, reason };
-    const configured = reader.configured.map(({ api, fromHeight }) => ({ ...versionOf(api), fromHeight: Height.of(fromHeight) }));
-    return { chainId, height, modules, configured, plan, lastPlan, nextSequence, signers, installed: reader.known.map(versionOf) };
+    const configured = reader.configured.map(({ api, fromHeight }) => ({ ...installedVersionOf(api), fromHeight: Height.of(fromHeight) }));
+    const installed = core.catalog?.installed() ?? reader.known.map(installedVersionOf);
+    return { chainId, height, modules, configured, plan, lastPlan, nextSequence, signers, installed };
+  }
+  const list = serve(modulesRoute, () => {
+    const { pending, last } = ledger.modules.upgrades;
+    return core.catalog?.declareDue([...(pending?.modules ?? []), ...(last?.plan.modules ?? [])])?.then(describe) ?? describe();
   });
   const check = serve(planCheckRoute, async (_, context) => {
     const body = await bodyOf(context, signedPlanCodec.bytesMax);
     if (body instanceof Response) return body;
     const signed = signedPlanCodec.decode(body);
     if (!signed.ok) return failureResponse(badRequest(`the body is no signed plan (${signed.reason})`, "send the SignedPlan encoding"));
+    await core.catalog?.declareDue(signed.value.plan.modules);
     const result = ledger.modules.checkPlan(signed.value);
     const reason = findDropReason(signed.value.plan, ledger);
     if (result === "ok")
@@ -78,8 +92,6 @@ function findDropReason({ modules, height }: UpgradePlan, ledger: ModulesCore["l
   }
   return undefined;
 }
-
-const versionOf = (api: ModuleApi) => ({ id: api.id, name: api.name, version: api.version, declarationHash: declarationHashOf(api) });
 
 /** A plan with the names and parameters of its modules, as far as `known` has their declarations. */
 export function describePlan({ name, sequence, height, modules }: UpgradePlan, known: readonly ModuleApi[]) {

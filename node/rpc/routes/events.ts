@@ -39,7 +39,7 @@ export function refusalOfTriggers(modules: readonly HostedModule[], from: Height
 /** The route's event types and filters depend on the node's modules. */
 function routeFor(modules: readonly HostedModule[]) {
   const topics = modules.flatMap(({ node }) => node.topics ?? []);
-  const ofTriggers = modules.some(({ node }) => node.triggerEvents !== undefined) ? ["trigger"] : [];
+  const ofTriggers = modules.some(({ node }) => node.orderEvents !== undefined || node.triggerEvents !== undefined) ? ["trigger"] : [];
   return eventsRouteOf([...CHAIN_EVENT_TYPES, ...topics.flatMap(({ types }) => types), ...ofTriggers], {
     after: parameter(eventPositionParameter, { isOptional: true }),
     ...Object.fromEntries(topics.flatMap(({ filters = {} }) => Object.entries(filters))),
@@ -55,7 +55,8 @@ interface Query extends FastChoice {
 
 type Beginning = Pick<Follower, "from" | "filter" | "isHeld">;
 
-export function serveEvents(core: NodeCore, modules: readonly HostedModule[], followersMax: number): ServedRoute {
+/** Returns a function that makes the route for the modules that are loaded then. All such routes share their followers. */
+export function serveEvents(core: NodeCore, modules: readonly HostedModule[], followersMax: number): () => ServedRoute {
   const heights = () => ({ executedHeight: core.replica.provenHeight, oldestHeight: core.oldestHeight });
   const source = createEventSource(core, modules, () => followers.wake());
   const followers = createFollowers({ source, heights, followersMax });
@@ -66,21 +67,25 @@ export function serveEvents(core: NodeCore, modules: readonly HostedModule[], fo
     (connection: Connection): Following =>
       followers.add({ ...beginning, format, connection, address });
 
-  return serve(routeFor(modules), async (query, context, next) => {
-    const beginning = beginningOf(query, context.req.header("last-event-id"), { core, modules });
-    if (beginning instanceof Response) return beginning;
-    const address = addressOf(connectionOf(context));
-    if (!followers.hasRoomFor(address)) return failureResponse(busy(`${followersMax} programs follow this node already`));
-    // Nobody would read this stream, and it would count as a follower.
-    if (context.req.method === "HEAD") return new Response(null, { headers: { ...STREAM_HEADERS } });
-    if (context.req.header("upgrade")?.toLowerCase() === "websocket") {
-      // Only a request that the server did not take for an upgrade has a response object.
-      if ((context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined) return failureResponse(NO_UPGRADE);
-      const join = joinWith(SOCKET_FORMAT, beginning, address);
-      return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => followSocket(raw as WebSocket, join) }))(context, next)) as Response;
-    }
-    return new Response(openStream(joinWith(STREAM_FORMAT, beginning, address)), { headers: { ...STREAM_HEADERS } });
-  });
+  return () =>
+    serve(routeFor(modules), async (query, context, next) => {
+      const beginning = beginningOf(query, context.req.header("last-event-id"), { core, modules });
+      if (beginning instanceof Response) return beginning;
+      const address = addressOf(connectionOf(context));
+      if (!followers.hasRoomFor(address)) return failureResponse(busy(`${followersMax} programs follow this node already`));
+      // Nobody would read this stream, and it would count as a follower.
+      if (context.req.method === "HEAD") return new Response(null, { headers: { ...STREAM_HEADERS } });
+      if (context.req.header("upgrade")?.toLowerCase() === "websocket") {
+        // Only a request that the server did not take for an upgrade has a response object.
+        if ((context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined) return failureResponse(NO_UPGRADE);
+        const join = joinWith(SOCKET_FORMAT, beginning, address);
+        return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => followSocket(raw as WebSocket, join) }))(
+          context,
+          next,
+        )) as Response;
+      }
+      return new Response(openStream(joinWith(STREAM_FORMAT, beginning, address)), { headers: { ...STREAM_HEADERS } });
+    });
 }
 
 /** `lastId` is the header with which a browser reconnects. It takes precedence over `from` and `after`. */

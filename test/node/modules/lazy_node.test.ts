@@ -4,9 +4,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { readPlanFile } from "../../../cli/upgrade_files.ts";
+import { createLightClient } from "../../../client/light_client.ts";
 import { signOpen } from "../../../client/open.ts";
 import { createRpc } from "../../../client/rpc.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { LISTED_MODULES } from "../../../modules/list.ts";
 import { readTemplate } from "../../../node/config/genesis_template.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { plannableOf } from "../../../node/config/named_modules.ts";
@@ -42,10 +44,10 @@ async function openChain(t: Test) {
   let signatures = 0;
   /** `before` runs before each import of a declared module. */
   async function start(before: (name: string) => unknown, snapshotBlocks = 1_000_000, { config = configPath, ...parts } = {}) {
-    const modules = MODULES.map((entry) => ({
+    const modules = LISTED_MODULES.map((entry) => ({
       ...entry,
       state: async () => {
-        if (entry.api.legacy === undefined) await before(entry.api.name);
+        if (entry.api.id > 3) await before(entry.api.name);
         return entry.state();
       },
     }));
@@ -61,16 +63,16 @@ async function openChain(t: Test) {
       return upgrade("submit", signature, "--seed-file", file("payer.seed"), ...flags);
     }
     async function draft(...names: string[]) {
-      const out = file(`draft-${signatures}.json`);
+      const out = file(`draft-${signatures}-${names[0]}.json`);
       const { json } = await upgrade("plan", ...names, "--height", "+1", "--out", out);
       return { toFillIn: json.toFillIn, plan: JSON.parse(readFileSync(out, "utf8")) };
     }
     return { ...node, heightOf, submit, draft, modules: () => jsonOf(node, "modules") };
   }
   /** As through another node: this one has not tried the plan, and so has not loaded its modules. */
-  async function send({ rpcUrl: url }: { readonly rpcUrl: string }, json: object): Promise<void> {
+  async function send({ rpcUrl: url }: { readonly rpcUrl: string }, json: object): Promise<string> {
     writeFileSync(file("plan.json"), JSON.stringify(json));
-    const { chainId, plan } = await readPlanFile(file("plan.json"), MODULES);
+    const { chainId, plan } = await readPlanFile(file("plan.json"), await plannableOf(MODULES));
     const { ed25519Seed: seed } = await readKeyFile(file("v0/keys.json"), TESTNET_PASSPHRASE);
     const signature = { publicKey: toHex(ed25519PublicKeyOf(seed)), signature: signEd25519(seed, planSigningBytes(chainId, plan)) };
     const operations = planOperations({ plan, signatures: [signature] });
@@ -78,6 +80,7 @@ async function openChain(t: Test) {
     const terms = { nonce: payer.firstNonce + plan.sequence - 1, expiryHeight: 1_000_000, feeMax: 1_000_000n };
     const { transaction } = signOpen({ account, chainId, operations, ...terms });
     t.match(await createRpc({ baseUrl: url, deadlineMs: 60_000 }).submit(transaction.bytes), { ok: true });
+    return transaction.hash;
   }
   return { start, send, file, directory, account: payer.account };
 }
@@ -130,7 +133,7 @@ t.test("UP12, NM10: the draft for all modules needs only accounts and targets; a
     await node.stop();
     imported.length = 0;
     node = await start(note, 8);
-    t.strictSame(imported, declared, source);
+    t.strictSame(imported.toSorted(), declared.toSorted(), source);
     const height = await node.heightOf();
     await until("blocks follow", async () => (await node.heightOf()) > height + 30);
   }
@@ -171,8 +174,9 @@ t.test("NM10, E30: a node loads a peer's snapshot without the states of its modu
   const validator = await start(() => undefined, 16, { distances, openStore });
   const { plan } = await validator.draft("namespaces");
   // Rent is privileged, so a manifest lists an archive beside its tables.
-  const rent = [{ name: "rent", version: 1, parameters: { rentPerDay: 1, dayMs: 86_400_000 } }];
-  await send(validator, { ...plan, modules: rent, height: (await validator.heightOf()) + LEAD_HEIGHTS });
+  const rent = { name: "rent", version: 1, parameters: { rentPerDay: 1, dayMs: 86_400_000 } };
+  const deferred = (await validator.draft("statements")).plan.modules;
+  await send(validator, { ...plan, modules: [rent, ...deferred], height: (await validator.heightOf()) + LEAD_HEIGHTS });
   await until("rent is active", async () => (await validator.modules()).lastPlan?.isApplied === true);
   await send(validator, { ...plan, sequence: 2, height: 1_000_000 });
   await until("namespaces are planned", async () => (await validator.modules()).plan !== null);
@@ -199,10 +203,66 @@ t.test("NM10, E30: a node loads a peer's snapshot without the states of its modu
 
   const synced = await start(note, 16, { config, distances: { ...distances, stateSyncLeadMin: 10_000 }, openStore });
   t.ok(synced.height > plannedAt);
-  t.strictSame(imported, ["rent", "namespaces"], "the active module, then the planned one");
+  t.strictSame(imported, ["rent", "statements", "namespaces"], "the active modules, then the planned one");
   const height = (await validator.heightOf()) + 3;
   await until("it follows", async () => (await synced.heightOf()) > height);
   const [ours, theirs] = await Promise.all([synced, validator].map((node) => jsonOf(node, `blocks/${height}`)));
   t.match(ours.stateRoot, /^[0-9a-f]{64}$/);
   t.equal(ours.stateRoot, theirs.stateRoot);
 });
+
+for (const threads of [0, 3]) {
+  t.test(
+    `NM2, ${threads} threads: a node serves nothing of the exchange until a plan names it, and proves receipts throughout`,
+    async (t) => {
+      const { start, send, file, account } = await openChain(t);
+      const config = JSON.parse(readFileSync(file("v0/config.json"), "utf8"));
+      writeFileSync(file("v0/config.json"), JSON.stringify({ ...config, threads }));
+      let node = await start(() => undefined, 16);
+      const get = async (path: string) => fetch(`${node.rpcUrl}${path}`);
+      const pathsOf = async () => Object.keys((await jsonOf(node, "openapi.json")).paths);
+      const ofExchange = /markets|margin|subaccounts|venue|blobs|shards|rollups|custody|bridges/;
+      async function apply(plan: object, sequence: number): Promise<string> {
+        const hash = await send(node, { ...plan, sequence, height: (await node.heightOf()) + LEAD_HEIGHTS / 2 });
+        await until("the plan is applied", async () => (await node.modules()).lastPlan?.sequence === sequence);
+        t.match((await node.modules()).lastPlan, { isApplied: true });
+        return hash;
+      }
+      async function requireProof(hash: string): Promise<void> {
+        const light = createLightClient({ rpc: node.rpc, chainId: node.chainId, checkpoint: "genesis" });
+        t.match(await light.receipt(hash, { waitMs: 10_000 }), { ok: true, value: { codes: { code: 0 } } });
+      }
+
+      const first = (await node.draft("namespaces")).plan;
+      await apply(first, 1);
+      // The history of receipts begins with the first module.
+      const rent = { name: "rent", version: 1, parameters: { rentPerDay: 1, dayMs: 86_400_000 } };
+      const early = await apply({ ...first, modules: [rent] }, 2);
+      await requireProof(early);
+      t.strictSame(
+        (await pathsOf()).filter((path) => ofExchange.test(path)),
+        [],
+      );
+      t.notMatch(await (await get("/metrics")).text(), /sealstone_(markets_halted|blobs)/);
+      t.match(await jsonOf(node, "status"), { markets: null, otherMarkets: [] });
+      t.match(await (await get("/v1/markets")).json(), { error: { missing: "markets" } });
+
+      const { plan } = await node.draft("markets", "blobs");
+      const modules = plan.modules.map((each) =>
+        each.name === "markets" ? { ...each, parameters: { ...each.parameters, venue: account } } : each,
+      );
+      const hash = await apply({ ...plan, modules }, 3);
+      for (const time of ["after the plan", "after a restart"]) {
+        const paths = await pathsOf();
+        t.ok(paths.includes("/v1/markets") && paths.includes("/v1/modules/blobs/sample"), time);
+        t.notOk(paths.some((path) => /margin|custody/.test(path)));
+        t.match(await (await get("/metrics")).text(), /sealstone_markets_halted 0/);
+        t.match(await jsonOf(node, "markets"), { markets: [] });
+        t.equal((await jsonOf(node, "status")).historyGaps, undefined);
+        for (const each of [early, hash]) await requireProof(each);
+        await node.stop();
+        if (time === "after the plan") node = await start(() => undefined, 16);
+      }
+    },
+  );
+}

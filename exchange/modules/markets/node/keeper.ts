@@ -7,6 +7,7 @@ import type { KeeperContext, KeeperKind } from "../../../../node/history/keeper.
 import type { Recorded } from "../../../../node/history/recording.ts";
 import type { AppendedBlock } from "../../../../storage/indexes/chain_database.ts";
 import { HistoryRanges } from "../../../../storage/indexes/history_ranges.ts";
+import { MARKETS_INDEXES, RECEIPTS_FILE } from "../../../../storage/indexes/receipt_file.ts";
 import { HISTORY_LIMITS } from "../../../../storage/limits.ts";
 import type { BlockEvents, ExecutableBlock } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
@@ -15,7 +16,7 @@ import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { type AccountHistory, createAccountHistory } from "./account_history.ts";
 import { type AccountIndex, startAccountIndex } from "./account_index.ts";
 import { namesIn } from "./event_scan.ts";
-import { MARKETS_FILE, MARKETS_INDEXES, type MarketBlock, MarketEvents } from "./event_store.ts";
+import { type MarketBlock, MarketEvents } from "./event_store.ts";
 import { createMarketHistory, type MarketHistory } from "./market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "./order_index.ts";
 import { createMarketRecorder } from "./recorder.ts";
@@ -47,7 +48,7 @@ export const history: KeeperKind<ChainId, MarketsKeeper> = { name: "markets", op
 function open(chainId: ChainId, { dataDirectory: directory, store, log, fail }: KeeperContext): MarketsKeeper {
   const oldestHeight = () => store.oldestHeight;
   const blockHashAt = (height: Height) => store.finality(height)?.blockHash;
-  const events = MarketEvents.open({ file: join(directory, MARKETS_FILE), chainId });
+  const events = MarketEvents.open({ file: join(directory, RECEIPTS_FILE), chainId });
   // The index of orders points into the events, so it starts anew when they do.
   const hashOfIndexed = events.height === 0 ? () => undefined : blockHashAt;
   const shared = { directory, blockHashAt: hashOfIndexed, oldestHeight: store.oldestHeight, limits: HISTORY_LIMITS };

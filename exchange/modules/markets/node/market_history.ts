@@ -1,25 +1,21 @@
 /** Reads the history of the markets: events, candles, the status of orders, an account's trades, and proofs. */
 
-import { receiptPairs, rootOfPairs } from "../../../../ledger/tables/merkle_list.ts";
-import { wasmPairHasher } from "../../../../ledger/tables/pair_hasher_wasm.ts";
-import type { TransactionReceipt } from "../../../../types/application.ts";
-import { bytesEqual } from "../../../../types/bytes.ts";
-import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
+import { siblingsOfPair } from "../../../../node/history/receipts/entry_trees.ts";
+import { createReceiptProver, type ReceiptProver } from "../../../../node/history/receipts/prover.ts";
 import { type AccountId, Height } from "../../../../types/ids.ts";
 import type { EventPosition } from "../../../../types/rpc/values.ts";
 import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
-import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../../types/markets/market_proof.ts";
+import { EVENTS_DEPTH, type MarketEventProof } from "../../../types/markets/market_proof.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { fillsFromEnd, ownersOf, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
 import { eventsOfType, eventsWithId } from "./event_scan.ts";
 import { CANDLE_SPANS_MS, type MarketBlock, type MarketEvents } from "./event_store.ts";
-import { siblingsOfEntry, siblingsOfPair, withRecentNodes } from "./event_trees.ts";
 import type { OrderIndex, OrderName } from "./order_index.ts";
 import { isEventOf, type OrderOutcome, outcomeOf } from "./order_outcome.ts";
 import type { MarketRecorder } from "./recorder.ts";
 import { type DayOfTrades, dayOfTrades } from "./ticker.ts";
 
-export interface MarketHistory extends Pick<MarketEvents, "candles"> {
+export interface MarketHistory extends Pick<MarketEvents, "candles">, Pick<ReceiptProver, "proveReceipt"> {
   /** The first known height. */
   readonly first: Height;
   /** Orders and trades are indexed up to this height. */
@@ -45,11 +41,6 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   placedTimes(places: readonly number[]): readonly (number | undefined)[];
   /** Proves an event against a state whose history has `historyCount` entries. Undefined: there is no such event, or this node lacks heights. */
   prove(position: EventPosition, historyCount: number): Omit<MarketEventProof, "stateSiblings"> | undefined;
-  /** The same for a receipt. `orders` has all receipts of that height in each order in which they may have been executed. */
-  proveReceipt(
-    given: { readonly height: Height; readonly receipt: TransactionReceipt; readonly orders: readonly (readonly TransactionReceipt[])[] },
-    historyCount: number,
-  ): Omit<ReceiptProof, "stateSiblings"> | undefined;
 }
 
 /** Events of one order that are read at a time. */
@@ -215,26 +206,12 @@ function currentReadsOf(
   };
 }
 
-const PATHS_MAX = 16;
-
-const receiptsRootOf = (receipts: readonly TransactionReceipt[]): Uint8Array =>
-  rootOfPairs(receiptPairs(receipts), { depth: RECEIPTS_DEPTH, hasher: wasmPairHasher });
-
 function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "prove" | "proveReceipt"> {
-  // The senders of one block ask for their proofs together, under the same header.
-  const paths = createBoundedMap<string, readonly Uint8Array[]>(PATHS_MAX);
-  const entries = withRecentNodes(events);
-
-  function entryAt(height: Height, historyCount: number) {
+  const { entryAt, proveReceipt } = createReceiptProver(events, (height) => {
     // The proof needs the queued blocks too.
     recorder.flush();
-    const block = recorder.blockAt(height);
-    const key = `${height}/${historyCount}`;
-    const historySiblings = block && (paths.get(key) ?? siblingsOfEntry(entries, { height, count: historyCount }));
-    if (historySiblings !== undefined) paths.set(key, historySiblings);
-    return block && historySiblings && { block, inHistory: { height, historyCount, historySiblings } };
-  }
-
+    return recorder.blockAt(height);
+  });
   return {
     prove({ height, index }, historyCount) {
       const entry = entryAt(height, historyCount);
@@ -250,20 +227,6 @@ function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketH
         eventSiblings: siblingsOfPair(block.events, { index, depth: EVENTS_DEPTH }),
       };
     },
-    proveReceipt({ height, receipt, orders }, historyCount) {
-      const entry = entryAt(height, historyCount);
-      const receipts = entry && orders.find((order) => bytesEqual(receiptsRootOf(order), entry.block.receiptsRoot));
-      if (entry === undefined || receipts === undefined) return undefined;
-      const index = receipts.indexOf(receipt);
-      return {
-        ...entry.inHistory,
-        index,
-        code: receipt.code,
-        operationCodes: Uint8Array.from(receipt.operationCodes),
-        receiptCount: receipts.length,
-        eventsRoot: entry.block.eventsRoot,
-        receiptSiblings: siblingsOfPair(receiptPairs(receipts), { index, depth: RECEIPTS_DEPTH }),
-      };
-    },
+    proveReceipt,
   };
 }

@@ -2,13 +2,13 @@
  *  synced before each snapshot, so whatever a crash loses is produced again when the blocks after that snapshot are replayed. */
 
 import type { KeeperContext } from "../../../../node/history/keeper.ts";
+import { noteEntry, noteResumption } from "../../../../node/history/receipts/entry_trees.ts";
 import { type Recording, startRecording } from "../../../../node/history/recording.ts";
 import type { ExecutionResult } from "../../../../types/application.ts";
 import type { Height } from "../../../../types/ids.ts";
 import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
 import { eventsOfType, slotsIn } from "./event_scan.ts";
 import type { BlockTrades, MarketBlock, MarketEvents, SlotName, WrittenBlock } from "./event_store.ts";
-import { noteEdge, noteEntry } from "./event_trees.ts";
 
 type Names = Pick<MarketsReader, "subaccountAt">;
 
@@ -60,9 +60,7 @@ export function createMarketRecorder(options: {
   /** False when nothing is left to write. */
   function write(count: number): boolean {
     const blocks = [...waiting.values()].slice(0, count);
-    for (const { height } of blocks) if (edges.has(height)) noteEdge(events, height, edges.get(height));
-    const resumed = blocks.findLast(({ height }) => edges.has(height));
-    if (resumed !== undefined) events.noteStart(resumed.height, resumed.height > 1 && edges.get(resumed.height) ? resumed.timeMs : 0);
+    for (const block of blocks) if (edges.has(block.height)) noteResumption(events, block, edges.get(block.height));
     if (blocks.length > 0) events.write(blocks);
     for (const block of blocks) {
       waiting.delete(block.height);

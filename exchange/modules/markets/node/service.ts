@@ -5,6 +5,7 @@ import { sha256 } from "../../../../crypto/hashes.ts";
 import type { Activation } from "../../../../ledger/modules/legacy.ts";
 import type { ModulesReader } from "../../../../ledger/modules/reader.ts";
 import { type Asked, type Kept, openKeeper } from "../../../../node/history/keeper.ts";
+import { createProofWaits, type ProofWaits } from "../../../../node/history/receipts/proof_waits.ts";
 import { activeSince } from "../../../../node/history/recording.ts";
 import type { CertifiedState, ModuleService, ServiceContext } from "../../../../node/modules/service.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../../types/bytes.ts";
@@ -23,7 +24,6 @@ import { namesIn } from "./event_scan.ts";
 import { history as keeper, type MarketsKeeper, type NotedBlock } from "./keeper.ts";
 import type { MarketHistory } from "./market_history.ts";
 import { OwnerEvents } from "./owner_events.ts";
-import { createProofWaits, type ProofWaits } from "./proof_waits.ts";
 
 /** What a block counts in a queue beside its events, and what each name does. */
 const BLOCK_BYTES = 2_048;
@@ -74,7 +74,7 @@ const planOf = ({ fromHeight, parameters }: NonNullable<Switch>): MarketsPlan =>
 });
 
 /** The files are opened as soon as the chain has a receipt history or is about to get one. Events and receipts share one Merkle tree, so the
- *  receipts of a chain without markets are recorded here too. */
+ *  receipts are recorded here too, also before the markets begin. */
 export function startMarkets(context: ServiceContext): MarketsService {
   const { genesis, ledger, log } = context;
   const configured = context.configured as Switch;

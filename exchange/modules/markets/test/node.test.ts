@@ -3,6 +3,7 @@
 import t, { type Test } from "tap";
 import { createRpc } from "../../../../client/rpc.ts";
 import { createEventSource, type EventFilter } from "../../../../node/events/source.ts";
+import { siblingsOfEntry } from "../../../../node/history/receipts/entry_trees.ts";
 import type { StoredBlock } from "../../../../node/rpc/core.ts";
 import { ALICE, BOB, CAROL } from "../../../../test/ledger/ledger_fixture.ts";
 import { findError } from "../../../../test/node/rpc/described.ts";
@@ -13,7 +14,6 @@ import { verifyFill, verifyHoldings, verifyMarketEvent } from "../../../client/m
 import { leastOrderIn } from "../commands/raw_text.ts";
 import { eventJson, streamedEvents } from "../node/event_json.ts";
 import { type MarketBlock, MarketEvents } from "../node/event_store.ts";
-import { siblingsOfEntry } from "../node/event_trees.ts";
 import { createMarketRecorder } from "../node/recorder.ts";
 import { startMarkets } from "../node/service.ts";
 import { marketsOf } from "../state/index.ts";

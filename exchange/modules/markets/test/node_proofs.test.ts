@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { type Answer, createRpc, verifyMarketEvent, verifyOpenOrder, verifyReceipt, verifySlot } from "../../../../client/index.ts";
+import { noteEntry, siblingsOfEntry, withRecentNodes } from "../../../../node/history/receipts/entry_trees.ts";
 import type { NodeCore, StoredBlock } from "../../../../node/rpc/core.ts";
 import { ALICE, BOB, CAROL, operation } from "../../../../test/ledger/ledger_fixture.ts";
 import { findError } from "../../../../test/node/rpc/described.ts";
@@ -10,7 +11,6 @@ import { hashesOf } from "../../../../types/collections/hash_column.ts";
 import { Height } from "../../../../types/ids.ts";
 import { ReceiptColumn } from "../../../../types/transactions/receipt_column.ts";
 import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
-import { noteEntry, siblingsOfEntry, withRecentNodes } from "../node/event_trees.ts";
 import { cancel, DAVE, MarketFixture } from "./market_fixture.ts";
 import { genesis, place, TradedNode } from "./traded_node.ts";
 

@@ -1,9 +1,9 @@
 /** X8: which validators a node names because of their markets. */
 
 import t from "tap";
+import { otherPlansOf } from "../../../../node/modules/markets_switch.ts";
 import { ValidatorIndex } from "../../../../types/ids.ts";
 import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES, type ReportedMarketsPlan } from "../../../types/markets/markets_plan.ts";
-import { otherPlansOf } from "../node/other_plans.ts";
 
 const OWN = { fromHeight: 100, parametersHash: "ab".repeat(32) };
 /** By validator. */

@@ -1,10 +1,10 @@
 /** X59: computes Merkle paths for one event or receipt of a block, and for one entry of the list that has an entry for each height. */
 
-import { hashPair, sha256 } from "../../../../crypto/hashes.ts";
-import { wasmPairHasher } from "../../../../ledger/tables/pair_hasher_wasm.ts";
-import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
-import { HISTORY_DEPTH } from "../../../types/markets/market_proof.ts";
-import { KEPT_LEVELS, type MarketEvents } from "./event_store.ts";
+import { hashPair, sha256 } from "../../../crypto/hashes.ts";
+import { HISTORY_DEPTH } from "../../../exchange/types/markets/market_proof.ts";
+import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
+import { KEPT_LEVELS, type ReceiptFile, type RecordedBlock } from "../../../storage/indexes/receipt_file.ts";
+import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 
 type Node = Uint8Array;
 
@@ -36,7 +36,7 @@ function besideOf(leaf: number, level: number): number {
   return position % 2 === 0 ? position + 1 : position - 1;
 }
 
-interface Entries extends Pick<MarketEvents, "rootsAt" | "nodeAt" | "keepNode"> {
+interface Entries extends Pick<ReceiptFile, "rootsAt" | "nodeAt" | "keepNode"> {
   /** Gets every complete node that was computed. */
   noteNode?(level: number, position: number, node: Node): void;
 }
@@ -100,11 +100,21 @@ export function noteEntry(entries: Entries, height: number): void {
     nodeAt(entries, { level, position: (height + 1) / 2 ** level - 1, count: height + 1 });
 }
 
-/** Keeps the nodes that cover the first `count` entries. `edge` has them from the leaves up; undefined means no markets so far, and all are zero. */
-export function noteEdge(entries: Entries, count: number, edge: readonly Node[] | undefined): void {
+/** Keeps the nodes that cover the first `count` entries. `edge` has them from the leaves up; undefined means no history so far, and all are zero. */
+function noteEdge(entries: Entries, count: number, edge: readonly Node[] | undefined): void {
   const nodes = edge?.values();
   for (let level = 0; level < HISTORY_DEPTH; level++) {
     const position = Math.floor(count / 2 ** level);
     if (position % 2 === 1) entries.keepNode(level, position - 1, nodes?.next().value ?? emptyAt(level));
   }
+}
+
+/** Call it before the first block after a gap is written. `edge` is that of the state before the block. */
+export function noteResumption(
+  file: ReceiptFile,
+  { height, timeMs }: Pick<RecordedBlock, "height" | "timeMs">,
+  edge: readonly Node[] | undefined,
+): void {
+  noteEdge(file, height, edge);
+  file.noteStart(height, height > 1 && edge !== undefined ? timeMs : 0);
 }

@@ -1,7 +1,7 @@
 /** CL31: holds requests for proofs until a certified state includes their block. */
 
-import type { ServiceContext } from "../../../../node/modules/service.ts";
-import type { FastChoice } from "../../../../types/rpc/values.ts";
+import type { FastChoice } from "../../../types/rpc/values.ts";
+import type { ServiceContext } from "../../modules/service.ts";
 
 export interface ProofWait extends FastChoice {
   readonly height: number;
