@@ -9,8 +9,8 @@ import { loadNodeParts } from "../../../node/modules/host.ts";
 import { createModuleLoader } from "../../../node/modules/loader.ts";
 import { createRpcApp } from "../../../node/rpc/app.ts";
 import { allRoutesOf } from "../../../node/rpc/http/serve.ts";
-import { until } from "../../released/local_nodes.ts";
 import { alwaysLoadedFrom } from "../../support/loaded_files.ts";
+import { until } from "../../support/local_nodes.ts";
 import { MODULES } from "../../support/modules.ts";
 import { fakeCore } from "../rpc/fake_core.ts";
 
