@@ -7,8 +7,8 @@ export interface LargeCommand {
   readonly name: string;
   readonly purpose: string;
   readonly group: HelpGroup;
-  /** The first screen of help gives it a line of its own, lists only its name, or hides it as an earlier name. */
-  readonly listing: "line" | "name" | "hidden";
+  /** The first screen of help gives it a line of its own, or lists only its name. */
+  readonly listing: "line" | "name";
   readonly before: readonly string[];
   readonly options: () => Promise<OptionTable>;
   readonly run: () => Promise<unknown>;
@@ -53,15 +53,6 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
     listing: "line",
     before: [],
     options: async () => (await import("../node/operator/command_line.ts")).RUN_OPTIONS,
-    run: () => import("../scripts/validator.ts"),
-  },
-  {
-    name: "keygen",
-    purpose: "create a validator's keys",
-    group: HELP_GROUPS.venue,
-    listing: "hidden",
-    before: ["keygen"],
-    options: async () => (await import("../node/operator/command_line.ts")).KEYGEN_OPTIONS,
     run: () => import("../scripts/validator.ts"),
   },
   {

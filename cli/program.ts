@@ -16,15 +16,7 @@ import {
 } from "../command/options.ts";
 import { manualPath } from "../command/paths.ts";
 import { chooseFormat } from "../command/result.ts";
-import {
-  addTable,
-  type EarlierNames,
-  type Ending,
-  examplesOf,
-  loadCommands,
-  type ModuleCommands,
-  withCurrentName,
-} from "../command/sdk/commands.ts";
+import { addTable, type Ending, examplesOf, loadCommands, type ModuleCommands } from "../command/sdk/commands.ts";
 import { findNode } from "../command/sdk/node_option.ts";
 import { addFix } from "../exchange/cli/fix.ts";
 import { HYPERLIQUID_COMMANDS } from "../exchange/cli/hyperliquid.ts";
@@ -61,7 +53,7 @@ export async function runProgram(args: readonly string[]): Promise<number> {
     await program
       .hook("preAction", (_, command) => chooseFormat(command.opts()))
       .hook("preAction", (_, command) => findNode(command))
-      .parseAsync(lineOf(args, program, earlierNamesOf(modules)), { from: "user" });
+      .parseAsync(lineOf(args, program), { from: "user" });
   } catch (error) {
     // Commander has already printed the error, or the requested output.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
@@ -82,7 +74,6 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   addNetwork(program, ending);
   // Never run from here: `scripts/sealstone.ts` hands over first. They are named for help, suggestions and completion.
   for (const [index, { name, purpose, group, listing }] of LARGE_COMMANDS.entries()) {
-    if (listing === "hidden") continue;
     const command = withOptions(program.command(name).description(purpose).helpGroup(group), options[index] ?? {});
     if (listing === "line") command.summary(purpose);
   }
@@ -119,18 +110,11 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   return program.configureHelp({ formatHelp: formatFirstScreen });
 }
 
-/** All released names that help hides. `keygen` never gets here, because it is a large command. */
-export const earlierNamesOf = (modules: readonly ModuleCommands[]): EarlierNames =>
-  Object.assign(
-    { keys: "account create", balance: "account balance", faucet: "account faucet", keygen: "validator keygen" },
-    ...modules.map(({ earlierNames }) => earlierNames),
-  );
-
 /** Returns the line to parse. Commander's `help` reads only one word, so `help spot buy` becomes `spot buy --help`. */
-function lineOf(args: readonly string[], program: Command, names: EarlierNames): readonly string[] {
+function lineOf(args: readonly string[], program: Command): readonly string[] {
   if (args.length === 0) return ["--help"];
-  if (args[0] !== "help") return withCurrentName(args, names);
-  const words = withCurrentName(args.slice(1), names);
+  if (args[0] !== "help") return args;
+  const words = args.slice(1);
   const isNoun = program.commands.some((command) => command.name() === words[0] && command.commands.length > 0);
   return isNoun ? [...words, "--help"] : args;
 }

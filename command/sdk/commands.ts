@@ -14,10 +14,6 @@ export interface Ending {
 /** Takes the arguments from the subcommand's name on. Returns the exit code, or throws CommandFailure. */
 export type Subcommand = (args: readonly string[]) => Promise<number>;
 
-/** Released names that help no longer shows, each with today's name: `{ buy: "spot buy" }`. A name has one or two words, and stands for
- *  its subcommands too. */
-export type EarlierNames = Readonly<Record<string, string>>;
-
 export interface CommandHelp {
   readonly about: string;
   /** The end of `--help`, each without `sealstone`. A command needs at least one; a noun needs none. */
@@ -49,7 +45,6 @@ export interface ModuleCommands {
   readonly add?: (program: Command, ending: Ending) => void;
   /** The examples at the end of `--help`, by the full name of each command that `add` adds, such as "spot buy". */
   readonly examples?: Readonly<Record<string, readonly string[]>>;
-  readonly earlierNames?: EarlierNames;
   /** Subcommands of `sealstone validator`, by name. */
   readonly validator?: Readonly<Record<string, Subcommand>>;
   /** Subcommands of `sealstone builder`, by name. */
@@ -100,16 +95,6 @@ export function addTable(program: Command, table: CommandTable, ending: Ending):
 export function examplesOf({ table = {}, examples }: ModuleCommands): Readonly<Record<string, readonly string[]>> {
   const inTable = Object.entries(table).flatMap(([name, entry]) => (entry.examples === undefined ? [] : [[name, entry.examples]]));
   return { ...Object.fromEntries(inTable), ...examples };
-}
-
-/** Replaces an earlier name at the start of a command line with today's. The longer of two matching names wins. */
-export function withCurrentName(args: readonly string[], names: EarlierNames): readonly string[] {
-  for (const count of [2, 1]) {
-    const name = args.slice(0, count).join(" ");
-    const current = Object.hasOwn(names, name) ? names[name] : undefined;
-    if (current !== undefined) return [...current.split(" "), ...args.slice(count)];
-  }
-  return args;
 }
 
 /** Finds the module subcommand called `name`. Arguments that begin with an option run a node, which loads no commands. */

@@ -2,12 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { earlierNamesOf } from "../../cli/program.ts";
 import { PROJECT_ROOT } from "../../command/runtimes.ts";
-import { loadCommands } from "../../command/sdk/commands.ts";
 import { MODULES } from "../../modules/index.ts";
 import { checkTestsOf, manualPages, readPage } from "./blocks.ts";
-import { checkBackgroundJobs, checkCommandLines, checkEarlierNames, checkEarlierReleases } from "./command_lines.ts";
+import { checkBackgroundJobs, checkCommandLines, checkEarlierReleases } from "./command_lines.ts";
 import { checkFirstPages } from "./first_pages.ts";
 import { checkHelpTexts, collectHelpTexts } from "./help_texts.ts";
 import { checkMaturity } from "./maturity.ts";
@@ -15,19 +13,17 @@ import { generateReference } from "./reference/index.ts";
 import { findStale } from "./reference/stored.ts";
 import { checkSidebar } from "./site/sidebar.ts";
 
-/** Returns a message for each stale reference page, oversized help, uncovered block, unknown flag, hidden command name, named release,
+/** Returns a message for each stale reference page, oversized help, uncovered block, unknown flag, named release,
  *  job that `kill` would miss, page that the sidebar or the index lacks, overlong README, and stale level. */
 export async function checkManual(): Promise<string[]> {
   const helpTexts = await collectHelpTexts();
   const paths = manualPages();
   const texts = new Map(paths.map((path) => [path, readFileSync(join(PROJECT_ROOT, path), "utf8")]));
-  const earlierNames = earlierNamesOf(await loadCommands(MODULES));
   return [
     ...findStale(await generateReference(helpTexts)).map((path) => `${path} is stale: run npm run docs -- generate`),
     ...paths.map(readPage).flatMap((page) => [...page.errors, ...checkTestsOf(page), ...checkCommandLines(page, helpTexts)]),
     ...checkTestsOf(readPage("SECURITY.md")),
     ...checkHelpTexts(helpTexts),
-    ...[...texts].flatMap(([path, text]) => checkEarlierNames({ path, text }, earlierNames, helpTexts)),
     ...[...texts].flatMap(([path, text]) => checkEarlierReleases({ path, text })),
     ...[...texts].flatMap(([path, text]) => checkBackgroundJobs({ path, text })),
     ...checkSidebar(paths),

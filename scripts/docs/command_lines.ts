@@ -1,6 +1,5 @@
 /** Checks the `sealstone` commands and flags that a page shows against the help texts, without running them. */
 
-import { type EarlierNames, withCurrentName } from "../../command/sdk/commands.ts";
 import type { Page } from "./blocks.ts";
 import type { HelpText } from "./help_texts.ts";
 
@@ -38,25 +37,6 @@ export function checkBackgroundJobs({ path, text }: { readonly path: string; rea
 const UPGRADE_GUIDE = "docs/operate/releases.md";
 /** The guide and its tables. */
 const UPGRADE_PAGES = [UPGRADE_GUIDE, ...["release-changes", "earlier-rules", "formats"].map((name) => `docs/reference/${name}.md`)];
-
-/** Returns `path:line message` for each earlier name of a command. It counts after `sealstone`, and at the start of a code span if a
- *  subcommand follows, since `buy` alone may be anything. Only the upgrade guide may have such names. */
-export function checkEarlierNames(
-  { path, text }: { readonly path: string; readonly text: string },
-  names: EarlierNames,
-  helpTexts: readonly HelpText[],
-): string[] {
-  if (UPGRADE_PAGES.includes(path)) return [];
-  const commands = new Set(helpTexts.map(({ words }) => words.join(" ")));
-  return [...text.matchAll(/(?<=(\bsealstone(?:\.ts)?\s+)|`)(?=([a-z][\w-]*(?:\s[a-z][\w-]*)?))/g)].flatMap((match) => {
-    const [, program, given = ""] = match;
-    const words = given.split(/\s/);
-    const current = withCurrentName(words, names).join(" ");
-    const isCommand = program !== undefined || (words.length === 2 && commands.has(current));
-    if (!isCommand || current === words.join(" ")) return [];
-    return `${path}:${text.slice(0, match.index).split("\n").length} "${words.join(" ")}" is an earlier name: write "${current}"`;
-  });
-}
 
 /** Returns `path:line message` for each release that a page names by its number. Only the upgrade guide may do that. The name
  *  of a packed file counts too, since the next release would outdate it. */

@@ -14,7 +14,7 @@ async function offered(...words: readonly string[]): Promise<readonly string[]> 
 
 t.test("complete: commands, commands within one, and options, those of the large commands too", async (t) => {
   const [commands, ofStore, options] = await Promise.all([offered("s"), offered("store", "re"), offered("testnet", "--lo")]);
-  t.ok(commands.includes("simulate") && commands.includes("spot") && !commands.includes("sell"), "earlier names are hidden");
+  t.ok(commands.includes("simulate") && commands.includes("spot") && !commands.includes("sell"), "subcommands are not at the top");
   t.ok(ofStore.includes("restore"));
   t.same(options.slice(0, 1), ["--load"]);
 });

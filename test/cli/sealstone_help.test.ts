@@ -6,10 +6,10 @@ import process from "node:process";
 import { Command } from "commander";
 import t from "tap";
 import { LARGE_COMMANDS } from "../../cli/large_commands.ts";
-import { createProgram, earlierNamesOf, VERDICT_COMMANDS } from "../../cli/program.ts";
+import { createProgram, VERDICT_COMMANDS } from "../../cli/program.ts";
 import { HELP_GROUPS } from "../../command/help_groups.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
-import { addTable, loadCommands, withCurrentName } from "../../command/sdk/commands.ts";
+import { addTable, loadCommands } from "../../command/sdk/commands.ts";
 import { checkHelpTexts } from "../../scripts/docs/help_texts.ts";
 import { isShipped } from "../../scripts/package/links.ts";
 import { loadedFrom } from "../support/loaded_files.ts";
@@ -90,32 +90,14 @@ t.test("checkHelpTexts: the first screen has at most 40 lines, and no help is wi
   t.match(checkHelpTexts([{ words: [], text: `${"\n".repeat(40)}${"x".repeat(101)}` }]), [/41 lines/, /more than 100 columns/]);
 });
 
-t.test("sealstone: a module adds one noun, and its earlier names lead below that noun", async (t) => {
-  for (const { table = {}, add, earlierNames = {} } of OF_MODULES) {
+t.test("sealstone: a module adds one noun", async (t) => {
+  for (const { table = {}, add } of OF_MODULES) {
     const program = new Command();
     addTable(program, table, { exitCode: 0 });
     add?.(program, { exitCode: 0 });
     const nouns = program.commands.map((command) => command.name());
     t.ok(nouns.length <= 1, nouns.join());
-    for (const current of Object.values(earlierNames)) t.same([current.split(" ")[0]], nouns, current);
   }
-});
-
-t.test("withCurrentName: each example runs the same command under its earlier name, which no command has today", async (t) => {
-  const program = createProgram({ exitCode: 0 }, [], OF_MODULES);
-  const [names, read] = [earlierNamesOf(OF_MODULES), createReader()];
-  const examples = leavesOf(program).flatMap((leaf) => examplesOf(leaf).map((line) => ({ leaf, line })));
-  for (const [earlier, current] of Object.entries(names)) {
-    t.notOk(
-      program.commands.some((command) => command.name() === earlier),
-      earlier,
-    );
-    const own = examples.filter(({ line }) => `${line} `.startsWith(`${current} `));
-    t.ok(own.length > 0 || earlier === "keygen", `${current} exists`);
-    for (const { leaf, line } of own)
-      t.equal(read(withCurrentName(line.replace(current, earlier).split(" "), names).join(" ")), leaf.name());
-  }
-  for (const args of [[], ["constructor"], ["pay", "buy"]]) t.same(withCurrentName(args, names), args);
 });
 
 t.test("sealstone: help and messages cite no page that the package lacks", async (t) => {

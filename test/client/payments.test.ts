@@ -372,7 +372,7 @@ t.test("sealstone pay, balance: decimals and symbols, smallest units with --amou
     { symbol: "USD", amount: "2.000002" },
     { symbol: "ETH", amount: "0.5" },
   ];
-  t.hasStrict((await run("balance", validator)).json, { account: validator, balances });
+  t.hasStrict((await run("account", "balance", validator)).json, { account: validator, balances });
   t.match(await pay("1", "--amount", "1"), { code: 1, stderr: /give the amount once/ });
   t.match(await pay("1", "XYZ"), { code: 1, stderr: /no asset "XYZ"/ });
 

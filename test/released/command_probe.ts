@@ -31,7 +31,7 @@ function list(command: Command, heading: string): void {
   for (const each of command.commands) for (const name of [each.name(), ...each.aliases()]) list(each, `${heading} ${name}`);
 }
 
-/** The subcommand that a line runs, by name or by default. An earlier name has become today's when commander gets the line. */
+/** The subcommand that a line runs, by name or by default. */
 function namedBy(command: Command, [word, ...rest]: readonly string[]): Command {
   const fallback: unknown = Reflect.get(command, "_defaultCommandName");
   const next = command.commands.find((each) => each.name() === word) ?? command.commands.find((each) => each.name() === fallback);

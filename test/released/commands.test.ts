@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { commandOf } from "../../testnet/control/words.ts";
-import { COMMANDS, listCommands, TESTNET_LINES } from "./command_surface.ts";
+import { COMMANDS, listCommands, TESTNET_LINES, WITHDRAWN_COMMANDS } from "./command_surface.ts";
 import { missingNames, readListing } from "./comparison.ts";
 import { SURFACE_RELEASE } from "./releases.ts";
 
@@ -10,12 +10,17 @@ t.setTimeout(240_000);
 
 const present = listCommands(COMMANDS);
 
+const isWithdrawn = (missing: string): boolean => WITHDRAWN_COMMANDS.some((name) => `${missing} `.startsWith(`${name} `));
+
 t.test("its commands take their flags and arguments", async (t) => {
-  t.strictSame(missingNames(readListing(`commands_${SURFACE_RELEASE}.txt`), present), []);
+  const missing = missingNames(readListing(`commands_${SURFACE_RELEASE}.txt`), present);
+  t.strictSame(
+    missing.filter((each) => !isWithdrawn(each)),
+    [],
+  );
 });
 
-for (const [release, lines] of Object.entries(TESTNET_LINES)) {
-  t.test(`release ${release}: a running testnet understands its lines`, async (t) => {
-    for (const line of lines) t.doesNotThrow(() => commandOf(line.split(" "), { validators: 7, kinds: [], resumesSigning: false }), line);
-  });
-}
+t.test("a running testnet understands its lines", async (t) => {
+  for (const line of TESTNET_LINES)
+    t.doesNotThrow(() => commandOf(line.split(" "), { validators: 7, kinds: [], resumesSigning: false }), line);
+});

@@ -132,9 +132,9 @@ t.test("sealstone account create: a seed that only its owner can read, and is ne
   const folder = mkdtempSync(join(tmpdir(), "sealstone-keys-"));
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   const out = join(folder, "account");
-  t.match(await sealstone("keys", "--out", out), { exitCode: 0, stdout: /"account": "[0-9a-f]{64}"/ });
+  t.match(await sealstone("account", "create", "--out", out), { exitCode: 0, stdout: /"account": "[0-9a-f]{64}"/ });
   t.equal(statSync(out).mode & 0o777, 0o600);
-  t.match(await sealstone("keys", "--out", out), { exitCode: 1, stderr: /exists, and keys are never replaced/ });
+  t.match(await sealstone("account", "create", "--out", out), { exitCode: 1, stderr: /exists, and keys are never replaced/ });
 });
 
 t.test("sealstone: mistakes are named with what is allowed", async (t) => {

@@ -46,7 +46,7 @@ t.test("TN40: a command's help is about that command, and its example is valid",
   t.match(commandHelpOf("partition", SHORT), /GROUPS.*quorum/s);
   t.match(commandHelpOf("drop", SHORT), "--kind");
   t.notMatch(commandHelpOf("cut", SHORT), "--kind");
-  for (const word of ["half-open", "crash", "link", "clock", "disk", "damage"])
+  for (const word of ["half-open", "slow_disk"])
     t.ok(isLiveCommand(word) && commandHelpOf(word, SHORT).startsWith("Usage: "), word);
 });
 

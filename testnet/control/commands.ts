@@ -73,7 +73,7 @@ const lastingSchema = faultSchema.refine(({ type }) => LIVE_FAULTS.includes(type
 const liveFaultSchema = either([lastingSchema, byzantineSchema], (action) => (isByzantine(action) ? byzantineSchema : lastingSchema));
 
 const damageSchema = z.union([
-  z.strictObject({ type: z.enum(["torn", "bitFlip", "truncate"]) }),
+  z.strictObject({ type: z.enum(["bitFlip", "truncate"]) }),
   z.strictObject({ type: z.literal("rollback"), saves: z.int().min(1), hidesCounter: z.boolean() }),
 ]);
 

@@ -31,20 +31,10 @@ export const COMMANDS_WITH_KINDS: readonly string[] = Object.entries(FAULT_COMMA
   "kinds" in fields ? name : [],
 );
 
-/** Commands of earlier releases that combine several faults. fault_words.ts translates them. */
-const FORMER_COMMANDS = ["clock", "disk", "damage"] as const;
-/** Names from scenario files of earlier releases. */
-const ALIASES = new Map<string, FaultCommandName>([
-  ...FAULTS.flatMap(({ name, formerly, command }) => (formerly && command ? [[formerly, name as FaultCommandName] as const] : [])),
-  ["link", "delay"],
-]);
-
 /** The fault command that this word names in any spelling. */
-export function faultNameOf(word: string): FaultCommandName | (typeof FORMER_COMMANDS)[number] | undefined {
+export function faultNameOf(word: string): FaultCommandName | undefined {
   const name = camelCase(word);
-  return Object.hasOwn(FAULT_COMMANDS, name)
-    ? (name as FaultCommandName)
-    : (ALIASES.get(name) ?? FORMER_COMMANDS.find((each) => each === name));
+  return Object.hasOwn(FAULT_COMMANDS, name) ? (name as FaultCommandName) : undefined;
 }
 
 export const LINK_HELP = "a link is 0-3 (both ways), 0:3 or '0>3' (only from 0 to 3), with lists such as 0,1-2,3 or 3-all, or all";

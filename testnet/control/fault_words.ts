@@ -4,10 +4,9 @@
 import type { FaultInput } from "../../chaos/faults/index.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { HONEST, strategiesOf } from "../byzantine/names.ts";
-import type { StoreDamage } from "../disk/damage.ts";
 import { liveCommandOf } from "../faults/live_command.ts";
 import { type LiveCommand, noSuchValidator } from "./commands.ts";
-import { FAULT_COMMANDS, type FaultCommandName, type faultNameOf, LINK_HELP } from "./fault_commands.ts";
+import { FAULT_COMMANDS, type FaultCommandName, LINK_HELP } from "./fault_commands.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -18,16 +17,8 @@ interface FaultOptions {
 }
 
 /** `words` begin with the name as it was typed. Throws CommandFailure "usage". */
-export function faultCommandOf(
-  name: NonNullable<ReturnType<typeof faultNameOf>>,
-  words: readonly string[],
-  { validators, kinds }: FaultOptions,
-): LiveCommand {
-  const rest = words.slice(1);
-  if (name === "damage") return damageCommandOf(rest, validators);
-  if (name === "disk" && rest.length === 2 && rest[1] === "well")
-    return { type: "fault", slot: `disk ${validatorOf(rest[0] ?? "", validators)}`, label: words.join(" "), actions: [] };
-  const [type, given] = name === "clock" || name === "disk" ? presentFormOf(name, rest) : [name, rest];
+export function faultCommandOf(type: FaultCommandName, words: readonly string[], { validators, kinds }: FaultOptions): LiveCommand {
+  const given = words.slice(1);
   const fields = fieldsOf(type, kinds.length === 0 ? given : [...given, `kinds=${kinds}`], validators);
   let command: LiveCommand;
   try {
@@ -134,40 +125,6 @@ export function validatorOf(text: string, validators: number): number {
   const validator = /^\d{1,4}$/.test(text) ? Number(text) : Number.NaN;
   if (validator < validators) return validator;
   throw usage(noSuchValidator(JSON.stringify(text), validators));
-}
-
-const FORMER_USAGE = {
-  clock: "clock 2 ahead 5s (or: behind 5s; right)",
-  disk: "disk 1 full (or: slow 200ms; well)",
-  damage: "damage 2 torn (or: bit_flip, truncated, old_copy)",
-} as const;
-
-/** Translates `clock 2 behind 5s` and `disk 1 full` of earlier releases. */
-function presentFormOf(name: "clock" | "disk", words: readonly string[]): readonly [FaultCommandName, readonly string[]] {
-  const [validator = "", how, amount] = words;
-  const forms: Readonly<Record<string, readonly [FaultCommandName, readonly string[]]>> = {
-    "clock ahead 3": ["clockSkew", [validator, `${amount}`]],
-    "clock behind 3": ["clockSkew", [validator, `-${amount}`]],
-    "clock right 2": ["clockSkew", [validator, "0"]],
-    "disk slow 3": ["slowDisk", [validator, `${amount}`]],
-    "disk full 2": ["diskFull", [validator]],
-  };
-  const form = forms[`${name} ${how} ${words.length}`];
-  if (form === undefined) throw usage(`${name} is typed like this: ${FORMER_USAGE[name]}`);
-  return form;
-}
-
-/** `damage 2 torn` of earlier releases. */
-function damageCommandOf(words: readonly string[], validators: number): LiveCommand {
-  const [validator = "", how = ""] = words;
-  const damage = new Map<string, StoreDamage>([
-    ["torn", { type: "torn" }],
-    ["bit_flip", { type: "bitFlip" }],
-    ["truncated", { type: "truncate" }],
-    ["old_copy", { type: "rollback", saves: 200, hidesCounter: false }],
-  ]).get(how);
-  if (damage === undefined || words.length !== 2) throw usage(`damage is typed like this: ${FORMER_USAGE.damage}`);
-  return { type: "damage", validator: validatorOf(validator, validators), damage };
 }
 
 const usage = (message: string): CommandFailure => new CommandFailure("usage", message);

@@ -79,9 +79,6 @@ const ARGUMENTS: Readonly<Partial<Record<FieldType["kind"] | "links" | "strategy
   strategy: ["STRATEGY", `one or several, with commas between them: ${[...STRATEGIES, HONEST].join(", ")}`],
 };
 
-/** The hidden commands of earlier releases show the help of a fault that replaces them. */
-const SUCCESSORS = { clock: "clockSkew", disk: "slowDisk", damage: "bitFlip" } as const;
-
 const OPTIONS = {
   name: { type: "string", value: "NAME", about: "the testnet, if several are running" },
   ...CONTROL_OPTIONS,
@@ -106,7 +103,7 @@ export function commandRowOf(name: CommandName | FaultCommandName): Row {
 /** `word` is a command in any spelling. */
 export function commandHelpOf(word: string, { showsAll }: { readonly showsAll: boolean }): string {
   if (word === "up") return upHelpOf({ showsAll });
-  const name = isCommandName(word) ? word : presentFaultOf(word);
+  const name = isCommandName(word) ? word : faultNamedBy(word);
   const fields = isCommandName(name) ? [] : requiredRowsOf(name);
   const usage = isCommandName(name) ? (COMMANDS[name].words?.slice(0, 1) ?? []) : fields.map(([term]) => term);
   const [example, about] = commandRowOf(name);
@@ -146,10 +143,10 @@ function upHelpOf({ showsAll }: { readonly showsAll: boolean }): string {
   ].join("\n\n");
 }
 
-function presentFaultOf(word: string): FaultCommandName {
+function faultNamedBy(word: string): FaultCommandName {
   const name = faultNameOf(word);
   assert(name !== undefined, "only a command has help");
-  return name === "clock" || name === "disk" || name === "damage" ? SUCCESSORS[name] : name;
+  return name;
 }
 
 const isCommandName = (word: string): word is CommandName => NAMES.some((name) => name === word);

@@ -16,7 +16,6 @@ export const commands: ModuleCommands = {
     addPrices(fees);
     addForecast(fees);
   },
-  earlierNames: { forecast: "fees forecast" },
   examples: { fees: ["fees", "fees forecast"], "fees show": ["fees", "fees show --json"], "fees forecast": FORECAST_EXAMPLES },
   /** The floors are the fixed fees of genesis, and the operators choose the targets. */
   async planDraft(choice) {

@@ -22,7 +22,6 @@ export const commands: ModuleCommands = {
     addExport(cold);
     addKeep(cold);
   },
-  earlierNames: { renew: "rent renew", revive: "rent revive", cold: "rent cold" },
   examples: {
     "rent renew": ["rent renew --from 0", "rent renew ACCOUNT --asset USD --seed-file me.seed"],
     "rent revive": [

@@ -119,25 +119,25 @@ const run = (...args) => runSealstone(...args, "--node", url, "--json");
 t.test("CS1, CS7: the commands renew, keep and show", async (t) => {
   const memory = join(directory, "keeper.json");
   const before = await keeper.rent.status();
-  const tried = await run("cold", "keep", "--dry-run");
+  const tried = await run("rent", "cold", "keep", "--dry-run");
   t.match([tried, await keeper.rent.status()], [{ code: 0, json: { transactions: 0 } }, { evicted: before.evicted }]);
-  const kept = await run("cold", "keep", "--from", "0", "--once", "--memory", memory);
+  const kept = await run("rent", "cold", "keep", "--from", "0", "--once", "--memory", memory);
   t.ok(kept.json.chosen > 4 && kept.json.transactions > 0, kept.stdout + kept.stderr);
   t.ok((await readMemory(memory)).sample.length > 0);
-  t.match((await run("cold", "show")).json, { evicted: before.evicted + kept.json.chosen });
-  const shown = (await run("cold", "show", "2")).json;
+  t.match((await run("rent", "cold", "show")).json, { evicted: before.evicted + kept.json.chosen });
+  const shown = (await run("rent", "cold", "show", "2")).json;
   t.same([shown.lease, shown.cold.some(({ symbol }) => symbol === "USD")], [null, true]);
-  t.ok((await run("cancel", "--from", "7")).json?.height > 0, "a cold owner's cancel is executed");
-  t.match(await run("renew", "2", "--from", "0"), { code: 1, stderr: /accountNotOpen.*sealstone rent revive/ });
+  t.ok((await run("spot", "cancel", "--from", "7")).json?.height > 0, "a cold owner's cancel is executed");
+  t.match(await run("rent", "renew", "2", "--from", "0"), { code: 1, stderr: /accountNotOpen.*sealstone rent revive/ });
   const { today } = await keeper.rent.status();
-  const renewed = await run("renew", "--from", "0", "--asset", "ETH");
+  const renewed = await run("rent", "renew", "--from", "0", "--asset", "ETH");
   t.ok(renewed.json.lapseDay >= today + 180, renewed.stdout + renewed.stderr);
 });
 
 t.test("CS14: a payment to a cold account says what to do, and both ways work", async (t) => {
   const pay = (to, ...more) => run("pay", "1", "--from", "0", "--to", to, ...more);
   t.match(await pay("2"), { code: 1, stderr: /payeeNotFound.*sealstone rent revive ACCOUNT.*--open/s });
-  t.match(await run("revive", "2", "--from", "0", "--asset", "USD"), { code: 0, json: { revived: { length: 1 } } });
+  t.match(await run("rent", "revive", "2", "--from", "0", "--asset", "USD"), { code: 0, json: { revived: { length: 1 } } });
   t.match([await pay("2"), await pay("3", "--open")], [{ code: 0 }, { code: 0 }]);
 });
 

@@ -23,7 +23,7 @@ t.test("RW2, RW4: a user sees a deposit before paying it, and gets it back", asy
   await t.rejects(payer.deposits({ operations: [] }), { reason: "badInput" });
   const { nonce, height } = await payer.send([pending], { sealed: false });
   t.has(await payee.deposits({ account: payer.account, minHeight: height }), { locked: { units: 1_000n, rows: 1 } });
-  t.has((await online("balance", payer.account, "--json")).json, { deposits: { units: "1000", rows: 1 } });
+  t.has((await online("account", "balance", payer.account, "--json")).json, { deposits: { units: "1000", rows: 1 } });
   const metrics = await (await fetch(`${node.rpcUrl}/metrics`)).text();
   for (const line of ['records{table="pendings"} 1', 'records{table="depositRecords"} 1', 'row_deposit{table="pendings"} 1000'])
     t.ok(metrics.includes(`sealstone_ledger_${line}\n`), line);

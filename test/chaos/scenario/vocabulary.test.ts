@@ -98,26 +98,16 @@ t.test("byzantine: the same strategies and fields everywhere, in any spelling", 
   t.strictSame(typed("byzantine 3 equivocatingLeader double_vote chance=50%"), command);
 });
 
-t.test("commandOf: former commands and other spellings mean the same", async (t) => {
+t.test("commandOf: other spellings mean the same", async (t) => {
   const pairs = [
-    ["crash 2", "kill 2"],
-    ["link 0-3 200ms", "delay 0-3 200ms"],
     ["half-open 0:3", "halfOpen 0:3"],
     ["slow_disk 1 2s", "slowDisk 1 2s"],
-    ["disk 1 slow 2s", "slowDisk 1 2s"],
-    ["disk 1 full", "diskFull 1"],
-    ["clock 2 ahead 5s", "clockSkew 2 5s"],
-    ["clock 2 behind 5s", "clockSkew 2 by=-5s"],
-    ["clock 2 right", "clockSkew 2 0"],
-    ["damage 2 bit_flip", "bitFlip 2"],
-    ["damage 2 truncated", "truncate 2"],
-    ["damage 2 old_copy", "rollback 2 saves=200"],
   ] as const;
-  for (const [former, present] of pairs) {
-    t.strictSame(unlabelled(typed(former)), unlabelled(typed(present)), former);
-    t.ok([former, present].every((line) => isLiveCommand(line.split(" ")[0])));
+  for (const [other, present] of pairs) {
+    t.strictSame(unlabelled(typed(other)), unlabelled(typed(present)), other);
+    t.ok([other, present].every((line) => isLiveCommand(line.split(" ")[0])));
   }
-  t.match(typed("clock 2 behind 5s"), { label: "clock 2 behind 5s", actions: [{ offsetMs: -5_000 }] });
+  t.match(typed("clockSkew 2 by=-5s"), { label: "clockSkew 2 by=-5s", actions: [{ offsetMs: -5_000 }] });
   t.strictSame(typed("rollback 2"), { type: "process", act: "rollback", validator: 2 }, "without saves it restores the backup");
 });
 
@@ -196,8 +186,6 @@ t.test("liveCommandOf and commandOf: bad input is refused with the field and wha
     ["delay 0-3 by=1s by=2s", /by is given twice/],
     ["kill 2 unsinced=torn", /did you mean "unsynced"/],
     ["slowdisk 1 1s", /did you mean "slowDisk"/],
-    ["clock 2 ahead", /clock is typed like this/],
-    ["damage 2 gone", /damage is typed like this/],
   ] as const;
   for (const [line, message] of lines) t.throws(() => typed(line), { code: "usage", message }, line);
 });

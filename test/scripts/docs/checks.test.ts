@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
 import { MODULES } from "../../../modules/index.ts";
 import { actionOf, checkTestsOf, manualPages, parsePage } from "../../../scripts/docs/blocks.ts";
-import { checkBackgroundJobs, checkCommandLines, checkEarlierNames, checkEarlierReleases } from "../../../scripts/docs/command_lines.ts";
+import { checkBackgroundJobs, checkCommandLines, checkEarlierReleases } from "../../../scripts/docs/command_lines.ts";
 import { findMissingLine } from "../../../scripts/docs/expected_output.ts";
 import { checkFirstPages } from "../../../scripts/docs/first_pages.ts";
 import { checkMaturity } from "../../../scripts/docs/maturity.ts";
@@ -98,15 +98,6 @@ t.test("checkEarlierReleases: only the upgrade guide may name a release", async 
   t.same(checkEarlierReleases({ path: "docs/operate/releases.md", text }), []);
   const packed = "sealstone-client-0.5.0.tgz\nsealstone-0.6.0.tgz\nsealstone-VERSION.tgz";
   t.match(checkEarlierReleases({ path: "a.md", text: packed }), { length: 2, 0: /^a.md:1 /, 1: /^a.md:2 / });
-});
-
-t.test("checkEarlierNames: finds hidden names in blocks and prose, except in the upgrade guide", async (t) => {
-  const helpTexts = [{ words: ["perp", "stop"], group: "", text: "" }];
-  const check = (text: string, path = "a.md") => checkEarlierNames({ path, text }, { buy: "spot buy", margin: "perp" }, helpTexts);
-  t.same(check("Run\n`sealstone\nbuy 1`."), ['a.md:3 "buy" is an earlier name: write "spot buy"']);
-  t.same(check("`margin stop 5`"), ['a.md:1 "margin stop" is an earlier name: write "perp stop"']);
-  t.same(check("`sealstone spot buy`, `buy`, `margin`, `margin call`, sealstone buyer"), []);
-  t.same(check("npx sealstone buy", "docs/operate/releases.md"), []);
 });
 
 t.test("checkCommandLines: finds unknown commands and flags, also in blocks that are skipped", async (t) => {

@@ -90,7 +90,7 @@ t.test(
       for (const part of [url, chainId, testnetAccount(0).id, toHex(testnetSeed(0)), / USD, .* ETH, .* BTC/]) t.match(banner, part);
       t.match((await notify("status")).text, banner);
       t.match(await sealstone("pay 12.5 ETH --from 0 --to 1"), { exitCode: 0 }, "TN21: found without a flag");
-      t.match(await sealstone(`faucet ${"ab".repeat(32)} 2.5 btc`), { result: { sent: [{ symbol: "BTC", amount: "2.5" }] } });
+      t.match(await sealstone(`account faucet ${"ab".repeat(32)} 2.5 btc`), { result: { sent: [{ symbol: "BTC", amount: "2.5" }] } });
       t.match(await notify("partition", "0,1/2,3"), { exitCode: 0, result: { done: /in force/ } });
       // What was under way when the links were cut may still become final.
       await new Promise((resolve) => setTimeout(resolve, STILL_MS / 3));

@@ -22,7 +22,6 @@ export const commands: ModuleCommands = {
     addRelay(bridge);
     addPledges(bridge, ending);
   },
-  earlierNames: { relay: "bridge relay", pledge: "bridge pledge", release: "bridge release" },
   examples: {
     bridge: ["bridge show", "pay 12.50 USD --bridge venue --from 1 --to 2 --open"],
     "bridge show": ["bridge show", "bridge show venue --json"],

@@ -120,7 +120,7 @@ t.test("BR11, BR12: a pledge and its release go through either end's client", as
   t.match(await bridge.pledge({ amount: "0.5 BTC" }), { result: "delivered" });
   t.match(await bridge.release({ amount: "0.2 BTC" }), { result: "delivered" });
   const run = (line) => runSealstone(...line.split(" "), "--from", "1", "--node", urls[1], "--peer", urls[0], "--json");
-  t.match(await run(`release 0.1 TBTC --bridge ${NAME}`), { code: 0, json: { result: "delivered" } });
+  t.match(await run(`bridge release 0.1 TBTC --bridge ${NAME}`), { code: 0, json: { result: "delivered" } });
   t.match(
     (await ann.bridges.show(NAME)).routes.find(({ symbol }) => symbol === "BTC"),
     { held: "0.2 BTC" },

@@ -46,7 +46,6 @@ export const commands: ModuleCommands = {
       requireRange(values.lossUnitsMin, { name: "lossUnitsMin", min: 1, max: 2 ** 32 - 1 });
     },
   },
-  earlierNames: { resume: "guard resume", surveil: "guard surveil" },
   table: {
     guard: {
       about: "limit what a runaway bot or a stolen key can lose",

@@ -20,7 +20,6 @@ export const commands: ModuleCommands = {
   planDefaults: () => ({ collateral: "", periodSeconds: PERIOD_SECONDS_DEFAULT }),
   planForm,
   planDraft: async () => ({ collateral: "", periodSeconds: PERIOD_SECONDS_DEFAULT }),
-  earlierNames: { collateral: "lend collateral" },
   table: {
     lend: {
       about: "lend money to margin accounts, or borrow against collateral",

@@ -21,14 +21,6 @@ export const commands: ModuleCommands = {
   planDefaults: () => ({ contracts: "", ...DEFAULT_CONTRACT_FEES }),
   planForm,
   planDraft: async () => ({ contracts: "", ...DEFAULT_CONTRACT_FEES }),
-  earlierNames: {
-    margin: "perp",
-    "margin contracts": "perp contract list",
-    contract: "perp contract",
-    positions: "perp positions",
-    takeover: "perp takeover",
-    backstop: "perp backstop",
-  },
   table: {
     perp: {
       about: "trade perpetuals, and manage a margin account",

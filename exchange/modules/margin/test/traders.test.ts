@@ -137,12 +137,12 @@ async function checkLies(t: Test, { net, clientOf }: ServedVenue): Promise<void>
 
 async function checkCommands(t: Test, { sealstone }: ServedVenue): Promise<void> {
   const own = (line: string) => sealstone(`${line} --from ${BY_COMMAND}`);
-  t.match(await own("margin deposit 1000 usd --isolated"), /^Block \d+: deposited 1000 USD as margin\n$/);
-  t.match(await own("margin sell 0.1 BTC-PERP"), /is filled: sold 0\.100 BTC at 500\d\d\.\d USD, fee 2\.25\d* USD\n$/);
+  t.match(await own("perp deposit 1000 usd --isolated"), /^Block \d+: deposited 1000 USD as margin\n$/);
+  t.match(await own("perp sell 0.1 BTC-PERP"), /is filled: sold 0\.100 BTC at 500\d\d\.\d USD, fee 2\.25\d* USD\n$/);
   const [stop, proven] = await Promise.all([
-    own("margin stop BTC-PERP 52000"),
-    sealstone(`positions ${BY_COMMAND} --prove --json`),
-    t.rejects(own("margin close BTC-PERP --size 0.0005"), { code: 1, message: /The size 0\.0005 is not a multiple of 0\.001/ }),
+    own("perp stop BTC-PERP 52000"),
+    sealstone(`perp positions ${BY_COMMAND} --prove --json`),
+    t.rejects(own("perp close BTC-PERP --size 0.0005"), { code: 1, message: /The size 0\.0005 is not a multiple of 0\.001/ }),
   ]);
   t.match(stop, /stop 1: buy 0\.100 BTC-PERP when the mark reaches 52000\.0, limit 54600\.0, reduce-only/);
   t.match(JSON.parse(proven), [{ symbol: market, side: "short", size: "0.100", height: Number }]);
@@ -170,7 +170,7 @@ async function checkFall(t: Test, { clientOf, setMark, sealstone, start, net }: 
   t.match(await clientOf(TOPPED_UP).margin.health(), { status: "healthy", topUp: { source: 0, limit: /^4\d{3}\b/ } });
   t.match(await until(async () => (await clientOf(TOPPED_UP).margin.notices())[0]), { type: "toppedUp", amount: /^3\d{3}\b/ });
 
-  t.match(await sealstone(`takeover ${FAILING} --share 25% --from ${TAKER}`), /took over 25%/);
+  t.match(await sealstone(`perp takeover ${FAILING} --share 25% --from ${TAKER}`), /took over 25%/);
   t.match(await perps.positions(), [{ side: "long", size: "0.250", entryPrice: "46000.0" }]);
   await perps.buy({ market, size: "0.75", price: "44000", ...FAST });
   const bot = start("exchange/examples/backstop.ts", `--from ${BACKSTOP} --deposit 50000`);

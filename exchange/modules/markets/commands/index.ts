@@ -20,21 +20,6 @@ export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ subaccountFee: amountOf(-2), ...DEFAULT_MARKET_FIGURES }),
   planParameters,
   planDraft,
-  earlierNames: {
-    markets: "spot market list",
-    market: "spot market",
-    ticker: "spot ticker",
-    book: "spot book",
-    orders: "spot orders",
-    fills: "spot fills",
-    buy: "spot buy",
-    sell: "spot sell",
-    cancel: "spot cancel",
-    deposit: "spot deposit",
-    withdraw: "spot withdraw",
-    "order-limit": "spot order-limit",
-    place: "spot place",
-  },
   table: {
     spot: {
       about: "trade in spot markets, and see their order books",

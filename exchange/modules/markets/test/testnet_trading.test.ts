@@ -118,26 +118,30 @@ async function checkFirstDeposit(t: Test, baseUrl: string, seed: string): Promis
 
 async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
   const expected: readonly (readonly [line: string, printed: RegExp])[] = [
-    ["markets", /open\n {2}asset 1: a grain/],
-    ["deposit --asset 1 --grains 500000000", /^ok at height/],
-    ["book 1", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
-    ["book ETH/USD", /\d\.\d{3}/],
-    ["book 1 --text", /\d\.\d{3}/],
-    ["book ETH/USD --raw", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
-    ["place buy --market 1 --size 2000", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
-    ["fills --prove", /bought 2000 at \d+ {2}proven\n/],
-    ["place buy --market 1 --size 2000 --price 9500", /^ok at height \d+; order \d+ is open, 0 filled/],
-    ["orders", /^asset +free +reserved\n[\s\S]* 1 +buy +2000 +9500\n$/],
-    ["cancel", /^ok at height/],
-    ["withdraw --asset 1 --grains 1000000", /^ok at height/],
+    ["spot market list", /open\n {2}asset 1: a grain/],
+    ["spot deposit --asset 1 --grains 500000000", /^ok at height/],
+    ["spot book 1", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
+    ["spot book ETH/USD", /\d\.\d{3}/],
+    ["spot book 1 --text", /\d\.\d{3}/],
+    ["spot book ETH/USD --raw", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
+    ["spot place buy --market 1 --size 2000", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
+    ["spot fills --prove", /bought 2000 at \d+ {2}proven\n/],
+    ["spot place buy --market 1 --size 2000 --price 9500", /^ok at height \d+; order \d+ is open, 0 filled/],
+    ["spot orders", /^asset +free +reserved\n[\s\S]* 1 +buy +2000 +9500\n$/],
+    ["spot cancel", /^ok at height/],
+    ["spot withdraw --asset 1 --grains 1000000", /^ok at height/],
   ];
   for (const [line, printed] of expected)
     t.match(await run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), line.split(" "), own), printed, line);
-  const tooMuch = run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), ["withdraw", "--asset", "1", "--grains", "999999999999999"], own);
+  const tooMuch = run(
+    join(PROJECT_ROOT, "scripts", "sealstone.ts"),
+    ["spot", "withdraw", "--asset", "1", "--grains", "999999999999999"],
+    own,
+  );
   await t.rejects(tooMuch, { message: /freeTooLow at height \d+\nThe subaccount has less free than this needs\. Deposit/ });
   const stranger = { ...own, SEALSTONE_SEED: "11".repeat(32) };
-  await t.rejects(run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), ["cancel"], stranger), { message: /is not open in asset 1/ });
-  const noAsset = ["deposit", "--subaccount", "5", "--asset", "99", "--grains", "1"];
+  await t.rejects(run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), ["spot", "cancel"], stranger), { message: /is not open in asset 1/ });
+  const noAsset = ["spot", "deposit", "--subaccount", "5", "--asset", "99", "--grains", "1"];
   await t.rejects(
     run(join(PROJECT_ROOT, "scripts", "sealstone.ts"), noAsset, own),
     { message: /linkedOperationFailed, assetNotAdmitted/ },
@@ -157,8 +161,11 @@ async function checkAgent(t: Test, { url, seeds }: { readonly url: string; reado
   const sealstone = (line: string, script = "scripts/sealstone.ts") =>
     run(join(PROJECT_ROOT, script), line.split(" "), { SEALSTONE_NODE: url, SEALSTONE_SEED: seeds[1] });
   const onTerminal = (line: string) => sealstone(line, "exchange/modules/markets/test/on_terminal.ts");
-  t.match(await onTerminal("place buy --market 1 --size 2000 --price 9000 --mode postOnly --id 77"), /; order 77 is open: 2.000 ETH rests/);
-  t.match(await sealstone("orders"), /77 +1 +buy +2000 +9000\n$/);
-  t.match(await onTerminal("orders"), /77 +ETH\/USD +buy +2.000 +9.000 +20[\d-]+T[\d:]+Z\n$/);
+  t.match(
+    await onTerminal("spot place buy --market 1 --size 2000 --price 9000 --mode postOnly --id 77"),
+    /; order 77 is open: 2.000 ETH rests/,
+  );
+  t.match(await sealstone("spot orders"), /77 +1 +buy +2000 +9000\n$/);
+  t.match(await onTerminal("spot orders"), /77 +ETH\/USD +buy +2.000 +9.000 +20[\d-]+T[\d:]+Z\n$/);
   await createTrader({ rpc, chainId, account: agent }).send([cancelAllOrders({})]);
 }

@@ -13,7 +13,6 @@ export const commands: ModuleCommands = {
       for (const [name, seconds] of Object.entries(values)) requireRange(seconds, { name, min: 1, max: PARAMETER_SECONDS_MAX });
     },
   },
-  earlierNames: { vault: "options vault" },
   table: {
     options: {
       about: "trade dated futures and options, and see their Greeks",

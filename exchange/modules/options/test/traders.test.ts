@@ -59,7 +59,7 @@ async function startReporters(t: Test, { reporterOf, start }) {
     file,
     JSON.stringify({ sources, feeds: { "BTC/USD": { mock: "last" } }, options: { "BTC/USD": { mock: paths } }, sourcesMin: 1 }),
   );
-  const command = start("scripts/sealstone.ts", `reporter ${file} --from ${REPORTERS[2]}`);
+  const command = start("scripts/sealstone.ts", `feed report ${file} --from ${REPORTERS[2]}`);
   const surface = { feed: "BTC/USD", expiry, forward: "50100", volatilities: { 45000: "60%", 55000: "60%" } };
   const reporting = REPORTERS.slice(0, 2).map(async (index) => {
     const reporter = reporterOf(index).use(options).options;
@@ -158,7 +158,7 @@ async function checkVault(t: Test, { clients }): Promise<void> {
 async function checkCommands(t: Test, { sealstone }): Promise<void> {
   const lines = [
     `options chain btc ${expiry}`,
-    `vault show 1 --from ${TRADER}`,
+    `options vault show 1 --from ${TRADER}`,
     `options sell 0.1 ${CALL} --price 2500 --open --from ${TRADER}`,
   ];
   const [chain, vault, order] = await Promise.all(lines.map(sealstone));

@@ -22,7 +22,6 @@ export const commands: ModuleCommands = {
     addFeedHold(feed);
     addReporter(feed, ending);
   },
-  earlierNames: { feeds: "feed list", reporter: "feed report" },
   examples: {
     "feed list": ["feed list", "feed list BTC/USD", "feed list BTC/USD --prove"],
     feed: ["feed list", "feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0"],

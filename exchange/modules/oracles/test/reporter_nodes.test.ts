@@ -50,7 +50,7 @@ t.test("X186: a reporter waits for the plan's height, and goes on at the next no
   const seed = ["--seed-file", write("reporter.seed", toHex(accounts[0].seed))];
   write("prices.csv", "time,price\n0,4010.2\n");
   const sources = { sources: { a: { csv: "prices.csv", repeat: true } }, feeds: { "XAU/USD": { a: "price" } }, sourcesMin: 1 };
-  const reporter = ["reporter", write("sources.json", JSON.stringify(sources)), ...seed];
+  const reporter = ["feed", "report", write("sources.json", JSON.stringify(sources)), ...seed];
   t.match(await runSealstone(...reporter, "--node", node.rpcUrl), { code: 1, stderr: /moduleInactive/ }, "no plan, no wait");
 
   const [planFile, signature] = ["plan.json", "v0.sig.json"].map((name) => join(directory, name));

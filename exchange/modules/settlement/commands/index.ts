@@ -15,15 +15,6 @@ export const commands: ModuleCommands = {
     },
   },
   planDefaults: ({ amountOf }) => ({ offerDeposit: amountOf(0), noticeSeconds: 86_400, allowsShortNotice: false }),
-  earlierNames: {
-    offer: "settlement offer create",
-    offers: "settlement offer list",
-    accept: "settlement offer accept",
-    decline: "settlement offer decline",
-    dividend: "settlement dividend pay",
-    dividends: "settlement dividend list",
-    collect: "settlement collect",
-  },
   table: {
     settlement: { about: "settle trades by delivery versus payment, and pay dividends" },
     ...OFFER_COMMANDS,

@@ -15,7 +15,6 @@ export const commands: ModuleCommands = {
     addStatement(statement);
     addReconcile(statement, ending);
   },
-  earlierNames: { reconcile: "statement reconcile" },
   examples: {
     statement: ["statement watch --asset USD --from 1", "statement show 1 --asset USD"],
     "statement watch": ["statement watch --asset USD --from 1"],

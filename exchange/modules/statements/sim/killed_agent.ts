@@ -117,7 +117,15 @@ async function killDuringRepair(
 ): Promise<void> {
   const names = ["account", "with", "from", "cutOff", "decimalMark", "grace", "dailyLimit", "journal", "node"] as const;
   const flags = names.flatMap((name) => [`--${name.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`, given[name]]);
-  const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", ["reconcile", "--repair", "--watch", "--every", "300ms", ...flags]);
+  const line = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [
+    "statement",
+    "reconcile",
+    "--repair",
+    "--watch",
+    "--every",
+    "300ms",
+    ...flags,
+  ]);
   const env = { ...process.env, ...line.env, SEALSTONE_SEED: toHex(seed) };
   const agent = spawn(line.command, line.args, { env, stdio: ["ignore", "ignore", "pipe"], signal, killSignal: "SIGKILL" });
   let log = "";

@@ -48,7 +48,20 @@ t.test("a validator with statements", { timeout: 180_000 }, async (t) => {
   const save = (rows) => writeFileSync(file, csvOf(rows, { timeMs, decimals }));
   save(books.rows);
   const options = { account, with: file, ...coverageOf(timeMs) };
-  const flags = ["reconcile", "--account", account, "--with", file, "--grace", "0", "--from", options.from, "--cut-off", options.cutOff];
+  const flags = [
+    "statement",
+    "reconcile",
+    "--account",
+    account,
+    "--with",
+    file,
+    "--grace",
+    "0",
+    "--from",
+    options.from,
+    "--cut-off",
+    options.cutOff,
+  ];
   const flagsWith = (source) => flags.with(flags.indexOf(file), source);
   /** `edit` gets each page of events that the first address sends. */
   const lyingClient = (edit, others = []) =>

@@ -73,7 +73,7 @@ t.test("UP11, X64: a drafted plan upgrades the markets and gives the venue keys,
 
   const seedPath = join(directory, "venue.seed");
   writeFileSync(seedPath, Buffer.from(files.accounts[0].seed).toString("hex"), { mode: 0o600 });
-  const refusal = await runSealstone("market", "admit", "1", "--minimum", "10", "--seed-file", seedPath, "--node", node.rpcUrl);
+  const refusal = await runSealstone("spot", "market", "admit", "1", "--minimum", "10", "--seed-file", seedPath, "--node", node.rpcUrl);
   t.match(refusal.stderr, /make it with: sealstone venue announce asset/);
   await clientOf(0).markets.createAsset({ decimals: 6, asset: 9, ...FAST });
   const { announcements } = await clientOf(0).venue.announceMarket({ symbol: `9/${FEE_ASSET}`, tick: "0.5", lot: "0.01" }, FAST);

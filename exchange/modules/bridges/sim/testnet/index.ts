@@ -60,7 +60,7 @@ export const testnet: Omit<ModuleTestnet<BridgeSettings>, "start"> = {
   startAcross: async (settings, contexts) => (await import("./run.ts")).startBridges(settings, contexts),
   service: {
     name: "relayer",
-    argumentsOf: ({ nodes, seedFile }) => ["relay", ...nodes.flatMap((url) => ["--node", url]), "--seed-file", seedFile],
+    argumentsOf: ({ nodes, seedFile }) => ["bridge", "relay", ...nodes.flatMap((url) => ["--node", url]), "--seed-file", seedFile],
   },
   prepareChaos: async (context) => context.clusters[0]?.scenario.bridge && (await import("./chaos.ts")).prepareBridge(context),
 };
