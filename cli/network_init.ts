@@ -11,7 +11,6 @@ import { warn } from "../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
 import { type FoundedVenue, foundingModulesOf, foundVenue } from "../exchange/cli/network_venue.ts";
-import { markets as marketsApi } from "../exchange/types/markets/declaration.ts";
 import { requireRevision, venueGenesisOf } from "../exchange/venue_file/genesis.ts";
 import type { Venue } from "../exchange/venue_file/venue.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
@@ -30,6 +29,7 @@ import {
 } from "../testnet/export/options.ts";
 import { toHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
+import { markets as marketsApi } from "../types/markets/declaration.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
 import { isModuleAccountId } from "../types/modules/table_layout.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";

@@ -2,12 +2,13 @@
  *  A catalog is plain data and loads no codec. It is what one node reports (CL6), unless it comes from `client.read` (CL60). */
 
 import { grainOf } from "../exchange/types/markets/listing.ts";
-import type { FeeLevel, MarketParameters, MarketState } from "../exchange/types/markets/markets.ts";
 import { marketsRoute } from "../exchange/types/markets/routes.ts";
 import { type SeriesTerms, seriesSymbolOf } from "../exchange/types/markets/series_symbols.ts";
 import { assetsRoute } from "../types/assets/routes.ts";
 import { trimZeros } from "../types/assets/units.ts";
 import type { AccountId } from "../types/ids.ts";
+import type { FeeLevel, MarketParameters } from "../types/markets/parameters.ts";
+import type { MarketState } from "../types/markets/terms.ts";
 import { meantHint } from "../types/near.ts";
 import { genesisRoute } from "../types/rpc/chain.ts";
 import type { ResponseOf } from "../types/rpc/route.ts";

@@ -2,13 +2,13 @@
 
 import "./codecs.ts";
 
-import { MARKET_OPERATION_KINDS } from "../exchange/types/markets/market_operation.ts";
 import { parseUnits } from "../types/assets/units.ts";
 import { fees } from "../types/fees/fees.ts";
 import { gasOfOperations, type Weights, weightsOf } from "../types/fees/gas.ts";
 import { costAt, fixedPrices, type PerDimension, PRICE_MULTIPLE_MAX, perDimension } from "../types/fees/prices.ts";
 import type { FeeQuote } from "../types/fees/routes.ts";
 import type { Genesis } from "../types/genesis.ts";
+import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { isLongKind } from "../types/modules/long_operation.ts";
 import { OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
 

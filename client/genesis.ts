@@ -5,7 +5,6 @@
 import "./codecs.ts";
 
 import { chainIdOf, validatorSetContext } from "../crypto/hashes.ts";
-import { LISTED_MARKETS_MAX } from "../exchange/types/markets/markets.ts";
 import {
   areParametersOfOneFormat,
   FEE_LEVELS_MAX,
@@ -16,6 +15,7 @@ import {
 } from "../types/genesis.ts";
 import type { ChainId, Epoch, StateRoot } from "../types/ids.ts";
 import { GENESIS_ASSETS_MAX, VALIDATORS_MAX } from "../types/limits.ts";
+import { LISTED_MARKETS_MAX } from "../types/markets/parameters.ts";
 import { PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../types/modules/limits.ts";
 import { protocolRulesOf } from "../types/protocol_rules.ts";
 import { genesisRoute } from "../types/rpc/chain.ts";

@@ -1,8 +1,8 @@
 /** The assets that a chain begins with. The chain id covers their decimals and symbols, so a client needs no node's word for them. */
 
-import type { Admission } from "../exchange/types/markets/markets.ts";
 import { parseSymbolList, symbols } from "../types/assets/symbols.ts";
 import type { Genesis } from "../types/genesis.ts";
+import type { Admission } from "../types/markets/parameters.ts";
 import { type AssetInfo, type Catalog, catalogOf } from "./catalog.ts";
 
 /** For `findAsset`. A symbol never names a second asset (SY2), so those of genesis stay valid. `rpc.catalog()` also has later ones. */

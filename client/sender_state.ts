@@ -3,9 +3,9 @@
 
 import "./codecs.ts";
 
-import { MARKET_OPERATION_KINDS } from "../exchange/types/markets/market_operation.ts";
 import type { FeeQuote } from "../types/fees/routes.ts";
 import type { AccountId, Height } from "../types/ids.ts";
+import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { HEIGHT_MAX } from "../types/rpc/values.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import type { AccountStatus } from "./answers.ts";

@@ -1,8 +1,8 @@
 /** UP11: the entry of an upgrade plan that activates the markets in their latest version, or upgrades them to it. */
 
-import { markets } from "../exchange/types/markets/declaration.ts";
-import type { MarketParameters } from "../exchange/types/markets/markets.ts";
 import { type Genesis, marketParametersCodec } from "../types/genesis.ts";
+import { markets } from "../types/markets/declaration.ts";
+import type { MarketParameters } from "../types/markets/parameters.ts";
 import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration.ts";
 import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
 import { declarationHashOf } from "./table_proof.ts";

@@ -1,6 +1,5 @@
 /** Executes a final block on one state, from the activation of modules to the new root. L27 gives the order of the steps. */
 
-import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../exchange/types/markets/market_proof.ts";
 import {
   type BlockEvents,
   type ExecutableBlock,
@@ -19,6 +18,7 @@ import { BLOCK_GAS_MAX, fixedPrices } from "../types/fees/prices.ts";
 import { BLOCK_EXPIRIES_MAX, BLOCK_WORK_MAX, EXPIRY_WORK } from "../types/fees/work.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { StateRoot } from "../types/ids.ts";
+import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/root_limits.ts";
 import { changesOf } from "../types/revisions.ts";
 import type { OpenResult } from "../types/sealing/sealing.ts";
 import type { Span } from "../types/transactions/plain.ts";

@@ -3,11 +3,11 @@
  *  it gets them as a list and drives them through modules/hooks.ts (L27). The rules are in SPEC.md. */
 
 import { sha256 } from "../crypto/hashes.ts";
-import type { ShardThreads } from "../exchange/types/shards/port.ts";
 import { type Application, createQuery, type Queries, type Query, type StateSnapshot } from "../types/application.ts";
 import { fromHex, toHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
+import type { ShardThreads } from "../types/markets/shard_port.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { createCodeNames } from "../types/transactions/result_codes.ts";
 import { BlockExecutor } from "./block_executor.ts";

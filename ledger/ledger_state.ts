@@ -2,9 +2,9 @@
  *  Container { accounts, senders, pendings: List[ByteVector[128], 2^28], assets: List[ByteVector[128], 2^16], meta: ByteVector[128],
  *  builders, markets, history }. A module with a legacy placement fills the field that its declaration names (L28). */
 
-import type { ShardThreads } from "../exchange/types/shards/port.ts";
 import { assert } from "../types/assert.ts";
 import type { Genesis } from "../types/genesis.ts";
+import type { ShardThreads } from "../types/markets/shard_port.ts";
 import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
 import type { Changes } from "../types/revisions.ts";

@@ -3,12 +3,12 @@
  *  Taking one copies nothing: a page is put together when it is read. */
 
 import { hashPair } from "../crypto/hashes.ts";
-import { SHARDS_MAX } from "../exchange/types/shards/limits.ts";
 import type { ChunkName, EpochDigests, SnapshotPlan, StateSnapshot } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { bytesEqual, toHex } from "../types/bytes.ts";
 import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
+import { SHARDS_MAX } from "../types/markets/root_limits.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
 import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
 import { bytesOfChunk, type Chunk } from "../types/sync/chunk.ts";

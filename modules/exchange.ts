@@ -1,7 +1,7 @@
 /** The entries of the exchange's modules. Nothing of a module is imported until a chain or a user names it (NM2). */
 
-import { markets as marketsApi } from "../exchange/types/markets/declaration.ts";
 import type { Deferred } from "../node/modules/entry.ts";
+import { markets as marketsApi } from "../types/markets/declaration.ts";
 import type { ModuleEntry } from "./entry.ts";
 import * as heads from "./exchange_heads.ts";
 import type { STAND_INS } from "./exchange_stand_ins.ts";

@@ -10,11 +10,11 @@
  *  No format holds `members.epochRules2FromHeight` (E41), so a running chain can set it and keep its id. A plan that only switches fast
  *  finality on is encoded, but left out of the chain id (FF15). */
 
-import { type FeeLevel, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "../exchange/types/markets/markets.ts";
 import { assert } from "./assert.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";
 import { type AccountId, type ChainId, Epoch, Height, type StateRoot, TimestampMs } from "./ids.ts";
 import { GENESIS_ASSETS_MAX, VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
+import { type FeeLevel, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "./markets/parameters.ts";
 import type { MembersParameters } from "./members/members.ts";
 import { PLAN_BYTES_MAX, type UpgradePlan, upgradePlanCodec } from "./modules/upgrade_plan.ts";
 import { FIRST_RULES, type ProtocolRules, protocolRulesOf } from "./protocol_rules.ts";

@@ -2,7 +2,7 @@
  *  all its cancels succeed, and no other transaction of its sender was waiting. Such a transaction is final within a few blocks. No other
  *  one overtakes what its validator was given well before it. Priority is read from bytes and receipts, not asked of the ledger. */
 
-import { MARKET_OPERATION_KINDS } from "../../exchange/types/markets/market_operation.ts";
+import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
 import type { TraceEventOf } from "../trace/events.ts";
 import type { Checker, Violation } from "./checker.ts";

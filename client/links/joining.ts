@@ -1,6 +1,6 @@
 /** OL14: joins the open orders of one turn of the event loop into one transaction. It never waits for more. */
 
-import { MARKET_OPERATION_KINDS } from "../../exchange/types/markets/market_operation.ts";
+import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ExecutedStatus } from "../answers.ts";
 import { findOperationsError } from "../operations.ts";

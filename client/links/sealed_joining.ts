@@ -1,6 +1,6 @@
 /** OL16: decides which of a key's encrypted orders share a ciphertext, and when it is sent. It signs nothing. */
 
-import { MARKET_OPERATION_KINDS } from "../../exchange/types/markets/market_operation.ts";
+import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../types/transactions/transaction.ts";
 import { findOperationsError } from "../operations.ts";

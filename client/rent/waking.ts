@@ -1,7 +1,7 @@
 /** CS14: before a transaction is signed, revives the cold accounts that it would pay from, and renews a lapsed sender that seals. */
 
-import { MARKET_OPERATION_KINDS } from "../../exchange/types/markets/market_operation.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import type { ProvenLeaf } from "../../types/rent/leaf.ts";
 import { rent } from "../../types/rent/rent.ts";
 import { OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";

@@ -1,8 +1,8 @@
 /** What a user's builder file exports, and what it is given (BF1). `sealstone/engine` exports these types. */
 
-import type { MarketOperation } from "../../exchange/types/markets/market_operation.ts";
-import type { Book, Market, Subaccount } from "../../exchange/types/markets/markets.ts";
 import type { AccountId, BundleId, Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
+import type { MarketOperation } from "../../types/markets/market_operation.ts";
+import type { Book, Market, Subaccount } from "../../types/markets/terms.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { BidSituation } from "./strategy.ts";
 

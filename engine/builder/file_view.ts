@@ -1,7 +1,7 @@
 /** The file's side of file_messages.ts: turns a request into the argument of `build`, and its result into hashes. It validates nothing. */
 
-import { decodeMarketOperation } from "../../exchange/types/markets/market_operation.ts";
 import type { AccountId, TransactionHash } from "../../types/ids.ts";
+import { decodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { type Operation, signedTransactionCodec } from "../../types/transactions/transaction.ts";
 import type { BlockToBuild, BuilderDefinition, OpenTransaction, PlacedOrder } from "./definition.ts";
 import type { BuildRequest, CallResult, FileCall, ListedTransaction, NamedBlock } from "./file_messages.ts";

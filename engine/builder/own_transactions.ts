@@ -1,14 +1,9 @@
 /** Signs the transactions that a user's file adds to a block (BF4). They expire with that block, so nobody can use one that it has shown. */
 
-import {
-  encodeMarketOperation,
-  isEncodable,
-  MARKET_OPERATION_KINDS,
-  type MarketOperation,
-} from "../../exchange/types/markets/market_operation.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
+import { encodeMarketOperation, isEncodable, MARKET_OPERATION_KINDS, type MarketOperation } from "../../types/markets/market_operation.ts";
 import { NONCE_WORDS, type SenderState } from "../../types/transactions/prechecks.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
 

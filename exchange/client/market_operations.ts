@@ -5,17 +5,11 @@ import "../../client/codecs.ts";
 
 import { linked } from "../../client/operations.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
+import { encodeMarketOperation, isEncodable, type MarketOperation, type OrderMode } from "../../types/markets/market_operation.ts";
+import type { Admission, Listing } from "../../types/markets/parameters.ts";
+import type { AgentRights, Side } from "../../types/markets/terms.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { encodeMarketOperation, isEncodable, type MarketOperation, type OrderMode } from "../types/markets/market_operation.ts";
-import {
-  type Admission,
-  type AgentRights,
-  ALL_MARKETS,
-  isCancellableId,
-  type Listing,
-  ORDER_ID_MAX,
-  type Side,
-} from "../types/markets/markets.ts";
+import { ALL_MARKETS, isCancellableId, ORDER_ID_MAX } from "../types/markets/markets.ts";
 
 interface OfSubaccount {
   readonly subaccount?: number | undefined;

@@ -2,7 +2,7 @@
 
 import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize, type TradedAsset } from "../../client/catalog.ts";
 import { type Decimal, InputError } from "../../client/units.ts";
-import type { BookLevel, Side } from "../types/markets/markets.ts";
+import type { BookLevel, Side } from "../../types/markets/terms.ts";
 
 export interface PreviewedOrder {
   readonly side: Side;

@@ -10,8 +10,10 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { bytesEqual, fromHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import type { TransactionHash } from "../../types/ids.ts";
+import { ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
+import { HUB, SHARDS_MAX } from "../../types/markets/root_limits.ts";
+import type { SubaccountId } from "../../types/markets/terms.ts";
 import { decodeMarketEvents, type FillParty, type MarketEvent } from "../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../types/markets/market_operation.ts";
 import {
   HUB_PATH,
   MARKET_FIELDS,
@@ -25,8 +27,7 @@ import {
   type SubaccountProof,
   subaccountProofCodec,
 } from "../types/markets/market_proof.ts";
-import type { OpenOrder, OrderFlags, SubaccountId } from "../types/markets/markets.ts";
-import { HUB, SHARDS_MAX } from "../types/shards/limits.ts";
+import type { OpenOrder, OrderFlags } from "../types/markets/markets.ts";
 import type { Fill, TradeParty } from "./market_answers.ts";
 
 /** notCertified: the node sent no certificate. wrongRoot: the proof does not lead to the header's root. wrongSubaccount: the proof is for

@@ -4,8 +4,8 @@ import type { CertifiedAccount } from "../../client/answers.ts";
 import type { Answer } from "../../client/http.ts";
 import { objectOf } from "../../client/json.ts";
 import type { AccountId, TransactionHash } from "../../types/ids.ts";
+import type { SubaccountId } from "../../types/markets/terms.ts";
 import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../../types/rpc/route.ts";
-import type { SubaccountId } from "../types/markets/markets.ts";
 import * as routes from "../types/markets/routes.ts";
 import {
   type BookAnswer,

@@ -3,12 +3,12 @@
 import { type Answer, isUnavailable, lacksRoute, orUndefined } from "../../client/http.ts";
 import type { Rpc } from "../../client/rpc.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { HUB } from "../../types/markets/root_limits.ts";
+import type { SubaccountId } from "../../types/markets/terms.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
 import { select } from "../../types/schema/index.ts";
-import type { SubaccountId } from "../types/markets/markets.ts";
 import { pretradeRoute } from "../types/markets/pretrade_route.ts";
 import { marketsRoute } from "../types/markets/routes.ts";
-import { HUB } from "../types/shards/limits.ts";
 import { shardsRoute } from "../types/shards/routes.ts";
 import type { BookAnswer, SubaccountAnswer } from "./market_answers.ts";
 

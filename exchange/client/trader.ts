@@ -20,9 +20,9 @@ import {
   unsent,
 } from "../../client/sender.ts";
 import { isCancelling } from "../../client/sender_state.ts";
+import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
 import { isLongKind } from "../../types/modules/long_operation.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { bestPriceFor, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
 import { type BestPrices, bestPricesIn, createPretradeReader } from "./pretrade.ts";

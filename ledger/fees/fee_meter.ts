@@ -2,7 +2,6 @@
  *  FE3 an open transaction pays the block's prices or its whole offer, whichever is less. FE4 a sealed one is priced by its gas limit.
  *  FE5 only the floors can go to a builder. FE6 operations of priority kinds need offer only the floors. */
 
-import { HUB, SHARDS_MAX } from "../../exchange/types/shards/limits.ts";
 import type { OfferRule, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { declaredWeightsOf, type GasSchedule, gasOfSlots, type OperationWeight, type Weights, weightsOf } from "../../types/fees/gas.ts";
@@ -18,6 +17,7 @@ import {
 import { BELOW_PRICES, belowGasOf, TOO_MUCH_GAS } from "../../types/fees/refusals.ts";
 import { HOOK_STEP, resolveWeight } from "../../types/fees/weight_list.ts";
 import { TRANSACTION_GAS, WORK_PER_GAS } from "../../types/fees/work.ts";
+import { HUB, SHARDS_MAX } from "../../types/markets/root_limits.ts";
 import { changesOf } from "../../types/revisions.ts";
 import { OPERATION_BYTES, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import type { LedgerState } from "../ledger_state.ts";

@@ -1,11 +1,11 @@
 /** The state side of a module with a `legacy` placement (L28): one that the released genesis, root and wire formats already have a place for.
  *  Such a module lays out its own tables, and a node's configuration may activate it. */
 
-import type { ShardThreads } from "../../exchange/types/shards/port.ts";
 import type { ParseResult } from "../../types/application.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
+import type { ShardThreads } from "../../types/markets/shard_port.ts";
 import type { CostFigures, FixedTable } from "../tables/table_costs.ts";
 import type { ModuleStore } from "./hooks.ts";
 import type { KernelState } from "./kernel_state.ts";

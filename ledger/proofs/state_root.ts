@@ -2,7 +2,7 @@
  *  run it. SSZ: Container { accounts, senders, pendings, assets, meta, builders, markets, history }; the first
  *  four and the builders are lists of ByteVector[128]. */
 
-import { SHARDS_MAX } from "../../exchange/types/shards/limits.ts";
+import { SHARDS_MAX } from "../../types/markets/root_limits.ts";
 import { ZERO_ROOTS } from "../tables/pair_hasher.ts";
 
 export type HashPair = (left: Uint8Array, right: Uint8Array) => Uint8Array;

@@ -4,7 +4,6 @@
 import { writeFile } from "node:fs/promises";
 import * as z from "zod";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
-import { LISTED_MARKETS_MAX, type MarketParameters } from "../../exchange/types/markets/markets.ts";
 import { fromHex, toHex, tryFromHex } from "../../types/bytes.ts";
 import {
   areParametersOfOneFormat,
@@ -18,6 +17,7 @@ import {
 } from "../../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { GENESIS_ASSETS_MAX, VALIDATORS_MAX, WEIGHT_MAX } from "../../types/limits.ts";
+import { LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/parameters.ts";
 import {
   ACTIVE_MAX,
   ACTIVE_MIN,

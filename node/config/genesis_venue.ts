@@ -5,7 +5,6 @@ import * as z from "zod";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { type NamedAsset, planListings } from "../../exchange/types/markets/listing.ts";
-import { DEFAULT_MARKET_FIGURES, type FeeLevel, LISTED_MARKETS_MAX, type MarketParameters } from "../../exchange/types/markets/markets.ts";
 import { venue } from "../../exchange/types/venue/venue.ts";
 import { venueKeysSchema } from "../../exchange/venue_file/venue_keys.ts";
 import {
@@ -20,6 +19,7 @@ import {
 import { InputError, parsePercent, parseUnits } from "../../types/assets/units.ts";
 import { FEE_LEVELS_MAX, GENESIS_BALANCES_MAX, type Genesis, type GenesisAsset, type GenesisBalance } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { DEFAULT_MARKET_FIGURES, type FeeLevel, LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/parameters.ts";
 import { baseVersionOf } from "../../types/modules/base_version.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { atVersion } from "../../types/modules/versions.ts";

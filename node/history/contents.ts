@@ -6,7 +6,6 @@
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { senderNameAt } from "../../engine/mempool/sender_names.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
-import { hasAccountField } from "../../exchange/types/markets/market_operation.ts";
 import { CONTENT_AT, contentCountOf } from "../../ledger/transactions/sealed_bytes.ts";
 import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transactions/transaction_bytes.ts";
 import type { AccountSink } from "../../storage/indexes/pending_history.ts";
@@ -16,6 +15,7 @@ import { type Bid, bundleLabelOf, decodeBundle, hasBundle } from "../../types/bl
 import type { Block } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
+import { hasAccountField } from "../../types/markets/market_operation.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { isLongKind } from "../../types/modules/long_operation.ts";
 import { labelOf, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";

@@ -1,11 +1,11 @@
 /** What a module's `node` part may add to a node. Every member is optional, and a module whose derived routes suffice needs no such part.
  *  The rules stand in SPEC.md. */
 
-import type { ShardThreads } from "../../exchange/types/shards/port.ts";
 import type { Exchange, Inquiry } from "../../p2p/interface.ts";
 import type { Rewinding } from "../../storage/indexes/undo_log.ts";
 import type { FeeQuote } from "../../types/fees/routes.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
+import type { ShardThreads } from "../../types/markets/shard_port.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";

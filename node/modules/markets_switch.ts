@@ -1,15 +1,15 @@
 /** X8: finds validators that report other markets than this node, and so will compute other state roots. It only informs operators; links stay up.
  *  A node without markets takes part too, since its configuration may be the one that lacks them. */
 
+import type { PeerInfo } from "../../p2p/interface.ts";
+import type { ValidatorIndex } from "../../types/ids.ts";
 import {
   decodeMarketsPlan,
   encodeMarketsPlan,
   MARKETS_PLAN_BYTES,
   type MarketsPlan,
   type ReportedMarketsPlan,
-} from "../../exchange/types/markets/markets_plan.ts";
-import type { PeerInfo } from "../../p2p/interface.ts";
-import type { ValidatorIndex } from "../../types/ids.ts";
+} from "../../types/markets/markets_plan.ts";
 import type { ModuleView, NodeModule } from "./interface.ts";
 import type { ModuleService } from "./service.ts";
 

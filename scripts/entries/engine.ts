@@ -16,7 +16,6 @@ export {
   type SearcherBundle,
   type SimulatedBlock,
 } from "../../engine/builder/definition.ts";
-export type { MarketOperation } from "../../exchange/types/markets/market_operation.ts";
 export { defineApplication, type HookContext, type OperationContext, type QueryContext } from "../../ledger/modules/application.ts";
 export {
   type ApplicationState,
@@ -29,6 +28,7 @@ export {
 } from "../../ledger/modules/chaos_definition.ts";
 export { rowsOf } from "../../ledger/modules/funds.ts";
 export type { AccountId } from "../../types/ids.ts";
+export type { MarketOperation } from "../../types/markets/market_operation.ts";
 export { DeclarationError } from "../../types/modules/declaration.ts";
 export { type Field, type Infer, t } from "../../types/schema/index.ts";
 export type { DefinedApplication, TestChain };

@@ -11,10 +11,10 @@ import { cancelOrder, createClient, markets, placeOrder, testnetAccount, transfe
 import { testnetSeed } from "../../client/testnet.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { encodeMarketOperation } from "../../exchange/types/markets/market_operation.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
 import { toHex } from "../../types/bytes.ts";
+import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { buildTransaction, signingMessageOf } from "../../types/transactions/transaction.ts";
 import { PEERS_FOLDER } from "../support/peers.ts";
 

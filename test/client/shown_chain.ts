@@ -6,18 +6,13 @@ import { type Account, accountFromSeed } from "../../client/keys.ts";
 import { signOpen } from "../../client/open.ts";
 import { transfer } from "../../client/operations.ts";
 import { bodyRootOf, chainIdOf, hashHeader, sha256 } from "../../crypto/hashes.ts";
-import {
-  CONTAINER_DEPTH,
-  HISTORY_DEPTH,
-  RECEIPTS_DEPTH,
-  receiptProofCodec,
-  STATE_FIELDS,
-} from "../../exchange/types/markets/market_proof.ts";
+import { CONTAINER_DEPTH, HISTORY_DEPTH, receiptProofCodec, STATE_FIELDS } from "../../exchange/types/markets/market_proof.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { genesisToJson } from "../../node/config/genesis_file.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../types/blocks/block.ts";
 import { concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { Height, type StateRoot, TimestampMs, View } from "../../types/ids.ts";
+import { RECEIPTS_DEPTH } from "../../types/markets/root_limits.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import { certificateCodec } from "../../types/votes/vote.ts";
 import { STATES } from "../support/modules.ts";

@@ -3,18 +3,15 @@
 
 import {
   CONTAINER_DEPTH,
-  EVENTS_DEPTH,
   HISTORY_DEPTH,
   HOLDINGS_DEPTH,
   type MarketEventProof,
   ORDERS_DEPTH,
   type OrderProof,
-  RECEIPTS_DEPTH,
   type ReceiptProof,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
 } from "../../exchange/types/markets/market_proof.ts";
-import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../exchange/types/markets/markets.ts";
 import type { ChunkName } from "../../types/application.ts";
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Proposal } from "../../types/blocks/block.ts";
@@ -37,6 +34,8 @@ import {
   type ValidatorSetHash,
   View,
 } from "../../types/ids.ts";
+import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets/parameters.ts";
+import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../../types/markets/root_limits.ts";
 import type { Message } from "../../types/message.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";

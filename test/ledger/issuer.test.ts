@@ -4,7 +4,7 @@ import t from "tap";
 import { closeAsset, pend, transfer } from "../../client/operations.ts";
 import { deposit, openSubaccount, withdraw } from "../../exchange/client/market_operations.ts";
 import { idOf, openExampleVenue } from "../../exchange/test/support/example_venue.ts";
-import { MARKETS_ACCOUNT } from "../../exchange/types/markets/markets.ts";
+import { MARKETS_ACCOUNT } from "../../types/markets/parameters.ts";
 
 const ETHER = 10n ** 18n;
 

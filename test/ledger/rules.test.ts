@@ -2,12 +2,12 @@
 
 import t from "tap";
 import type { MarketsError } from "../../exchange/modules/markets/state/genesis_markets.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../exchange/types/markets/markets.ts";
 import { findGenesisError, type GENESIS_HINTS } from "../../ledger/genesis_state.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../types/markets/parameters.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../types/transactions/transaction.ts";

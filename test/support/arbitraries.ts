@@ -1,7 +1,6 @@
 /** fast-check arbitraries of every wire type: values that the codecs must carry, sized to keep a property test quick. */
 
 import fc from "fast-check";
-import type { MarketParameters } from "../../exchange/types/markets/markets.ts";
 import { type Bid, type BundleContent, bundleBytesOf, hasBundle, NO_BID, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -34,6 +33,7 @@ import {
   VALIDATORS_MAX,
   WEIGHT_MAX,
 } from "../../types/limits.ts";
+import type { MarketParameters } from "../../types/markets/parameters.ts";
 import type { Message } from "../../types/message.ts";
 import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";

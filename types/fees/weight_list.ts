@@ -1,6 +1,6 @@
 /** FE13: the parameter `weights`, such as "markets.place=4,oracles.report=8,margin.hookStep=20", and what its names mean. */
 
-import { MARKET_OPERATION_KINDS } from "../../exchange/types/markets/market_operation.ts";
+import { MARKET_OPERATION_KINDS } from "../markets/market_operation.ts";
 import type { ModuleApi } from "../modules/declaration.ts";
 import { LONG_KINDS } from "../modules/long_operation.ts";
 import { OPERATION_KINDS } from "../transactions/transaction.ts";

@@ -1,8 +1,8 @@
 /** An operation as the RPC shows it. Nodes write it, and the dashboard compares it with the proven bytes. */
 
-import { decodeMarketOperation, hasAccountField } from "../../exchange/types/markets/market_operation.ts";
 import { GAS_KIND } from "../fees/work.ts";
 import { type AccountId, ZERO_HASH } from "../ids.ts";
+import { decodeMarketOperation, hasAccountField } from "../markets/market_operation.ts";
 import type { ModuleApi } from "../modules/declaration.ts";
 import { decodeLongOperation, isLongKind, LONG_KINDS } from "../modules/long_operation.ts";
 import { describeLongOperation } from "../modules/operation_text.ts";

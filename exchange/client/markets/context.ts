@@ -9,8 +9,8 @@ import { ClientError, inputError, show } from "../../../client/modules/errors.ts
 import type { OperationOptions, ProvableReceipt, ReadOptions, TransactionOptions } from "../../../client/modules/interface.ts";
 import { InputError } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
+import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../../types/markets/codes.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import { type BestPrices, bestPricesIn, createPretradeReader, type Pretrade, type PretradeQuery } from "../pretrade.ts";
 import { withExpiredSeries } from "./expired_series.ts";

@@ -2,7 +2,7 @@
 
 import type { MarketInfo } from "../../../client/catalog.ts";
 import { ClientError, checkKeys, inputError, show } from "../../../client/modules/errors.ts";
-import type { BookLevel } from "../../types/markets/markets.ts";
+import type { BookLevel } from "../../../types/markets/terms.ts";
 import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
 import type { BookAnswer, DepthChange } from "../market_answers.ts";
 import type { MarketName, MarketsContext } from "./context.ts";

@@ -3,9 +3,9 @@
 import { formatAmount, type TradedAsset } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import type { ModuleOperation } from "../../../client/modules/interface.ts";
+import { HUB } from "../../../types/markets/root_limits.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
-import { HUB } from "../../types/shards/limits.ts";
 import { deposit, openSubaccount } from "../market_operations.ts";
 import type { Pretrade } from "../pretrade.ts";
 import { gatheringOf, shardHoldingsOf, transferOf } from "../shards/holdings.ts";

@@ -2,9 +2,9 @@
 
 import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import type { AgentRights } from "../../../types/markets/terms.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import type { agentsRoute, OrderOrigin, orderHistoryRoute, tradeHistoryRoute } from "../../types/markets/history_routes.ts";
-import type { AgentRights } from "../../types/markets/markets.ts";
 import { type FillView, type OrderView, orderViewOf } from "./views.ts";
 
 /** The newest entry first. */

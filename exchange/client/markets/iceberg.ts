@@ -4,8 +4,8 @@
 import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../../../client/modules/errors.ts";
+import type { Side, SubaccountId } from "../../../types/markets/terms.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
-import type { Side, SubaccountId } from "../../types/markets/markets.ts";
 import type { OrderOwner } from "../market_answers.ts";
 import { decimalOf, type MarketName, type MarketsContext, type OfSubaccount } from "./context.ts";
 import { cancel, type OrderRequest, type OrderResult } from "./orders.ts";

@@ -5,7 +5,7 @@ import { type AssetInfo, findMarket, findTradedAsset } from "../../../client/cat
 import type { ClientExtension } from "../../../client/modules/client.ts";
 import type { OperationOptions, ProvableReceipt, Receipt } from "../../../client/modules/interface.ts";
 import { joinable } from "../../../client/modules/turns.ts";
-import type { MarketState, Side } from "../../types/markets/markets.ts";
+import type { MarketState, Side } from "../../../types/markets/terms.ts";
 import type { CandleInterval } from "../market_answers.ts";
 import type { OrderPreview } from "../market_preview.ts";
 import { totalHoldingsOf } from "../shards/holdings.ts";

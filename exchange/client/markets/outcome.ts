@@ -2,7 +2,7 @@
 
 import type { MarketInfo } from "../../../client/catalog.ts";
 import type { OperationResult, Receipt } from "../../../client/modules/interface.ts";
-import type { Side, SubaccountId } from "../../types/markets/markets.ts";
+import type { Side, SubaccountId } from "../../../types/markets/terms.ts";
 import type { OrderStatus } from "../market_answers.ts";
 import { type MarketsContext, orUndefined } from "./context.ts";
 import { type OrderView, orderViewOf } from "./views.ts";

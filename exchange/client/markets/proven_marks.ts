@@ -5,7 +5,7 @@ import { formatPrice, type MarketInfo } from "../../../client/catalog.ts";
 import { isUnavailable } from "../../../client/http.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { fail, withAdvice } from "../../../client/modules/failures.ts";
-import type { Side } from "../../types/markets/markets.ts";
+import type { Side } from "../../../types/markets/terms.ts";
 import { marksProofRoute } from "../../types/markets/terms_proof.ts";
 import { bestPriceFor, type PreviewedOrder, priceBeyond, SLIPPAGE_PPM } from "../market_preview.ts";
 import type { ProvenMarks } from "../terms_proof.ts";

@@ -4,7 +4,8 @@ import { isNotFound } from "../../../client/http.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { fail, withAdvice } from "../../../client/modules/failures.ts";
 import { rememberingBls } from "../../../client/runtime_bls.ts";
-import type { OpenOrder, OrderFlags, SubaccountId } from "../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
+import type { OpenOrder, OrderFlags } from "../../types/markets/markets.ts";
 import { verifyOpenOrder } from "../market_proof.ts";
 import { notSent } from "./funding.ts";
 

@@ -5,7 +5,8 @@ import { type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.
 import { asInput } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys } from "../../../client/modules/errors.ts";
 import type { OperationOptions, ProvableReceipt } from "../../../client/modules/interface.ts";
-import { ORDER_ID_MAX, QUOTE_LAYERS, quoteOfOrderId, type Side } from "../../types/markets/markets.ts";
+import type { Side } from "../../../types/markets/terms.ts";
+import { ORDER_ID_MAX, QUOTE_LAYERS, quoteOfOrderId } from "../../types/markets/markets.ts";
 import { quoteLayer } from "../market_operations.ts";
 import { decimalOf, type MarketName, type MarketsContext, type OfSubaccount, SEND_KEYS, wholeNumberOf } from "./context.ts";
 import { type OpenOrderView, openOrderViewOf } from "./views.ts";

@@ -4,8 +4,9 @@
 import { formatGrains, formatPrice, formatSize, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import { formatPercent, formatSteps, stepOfDecimals } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import type { BookLevel, MarketState, Side } from "../../../types/markets/terms.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
-import { type BookLevel, type MarketState, quoteOfOrderId, type Side } from "../../types/markets/markets.ts";
+import { quoteOfOrderId } from "../../types/markets/markets.ts";
 import type { BookAnswer, Candle, Fill, OrderStatus, SubaccountAnswer, TickerAnswer } from "../market_answers.ts";
 
 interface OfMarket {

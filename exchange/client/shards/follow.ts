@@ -4,7 +4,7 @@ import { findMarket, formatGrains, type MarketInfo, type TradedAsset } from "../
 import { pause } from "../../../client/events.ts";
 import { ClientError, checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../client/modules/interface.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import type { MarketName, MarketsContext, OfSubaccount } from "../markets/context.ts";
 import { shardHoldingsOf, transferOf } from "./holdings.ts";

@@ -1,7 +1,7 @@
 /** A subaccount's money on all shards, and the transfers that bring it where an order or a withdrawal needs it (SH24). */
 
 import type { Input, ModuleOperation } from "../../../client/modules/interface.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { shards as api, HUB } from "../../types/shards/shards.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 

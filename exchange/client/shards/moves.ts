@@ -4,7 +4,7 @@ import { pause } from "../../../client/events.ts";
 import { checkKeys, orThrow } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
 import type { Height } from "../../../types/ids.ts";
-import { SHARDS_MAX } from "../../types/shards/limits.ts";
+import { SHARDS_MAX } from "../../../types/markets/root_limits.ts";
 import type { shards as api } from "../../types/shards/shards.ts";
 import { type MarketName, type MarketsContext, SEND_KEYS, wholeNumberOf } from "../markets/context.ts";
 

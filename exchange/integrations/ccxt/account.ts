@@ -2,11 +2,11 @@
 
 import { findTradedAsset, formatGrains, type MarketInfo } from "../../../client/catalog.ts";
 import { orThrow, show } from "../../../client/modules/errors.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { holdingViewOf } from "../../client/markets/views.ts";
 import { totalHoldingsOf } from "../../client/shards/holdings.ts";
 import { setMode } from "../../modules/margin/client/accounts.ts";
 import { healthViewOf, type PositionView } from "../../modules/margin/client/views.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
 import type { Connection } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, rateOf, type Structure, timeOf } from "./library.ts";

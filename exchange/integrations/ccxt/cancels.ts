@@ -4,11 +4,12 @@
 import { hasWarning } from "../../../client/exposure.ts";
 import { ClientError, show } from "../../../client/modules/errors.ts";
 import type { Receipt } from "../../../client/modules/interface.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { cancelAfter, cancelAllOrders as cancelAllOperation } from "../../client/market_operations.ts";
 import { URGENT } from "../../client/markets/cancel.ts";
 import { cancelAllTriggersOf, cancelTriggerOf } from "../../modules/margin/client/planner.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
-import { ALL_MARKETS, isCancellableId, type SubaccountId } from "../../types/markets/markets.ts";
+import { ALL_MARKETS, isCancellableId } from "../../types/markets/markets.ts";
 import type { Found } from "../orders/lookup.ts";
 import { isLive } from "../orders/order.ts";
 import { isUndecided } from "../orders/outcome.ts";

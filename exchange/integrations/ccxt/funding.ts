@@ -2,6 +2,7 @@
  *  its hour ended. The present hour is left out, since a bot would count an entry that still grows twice. */
 
 import { formatGrains } from "../../../client/catalog.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import {
   contractHoursRoute,
   type FundingPayment,
@@ -10,7 +11,6 @@ import {
   HOURS_MAX,
 } from "../../modules/margin/wire/history_routes.ts";
 import { HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Exchange, type Params, type Structure, timeOf } from "./library.ts";

@@ -4,6 +4,7 @@ import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from 
 import { ClientError } from "../../../client/modules/errors.ts";
 import { atTurnEnd } from "../../../client/submissions.ts";
 import { InputError } from "../../../client/units.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
 import { provenLimit } from "../../client/markets/proven_marks.ts";
 import { FOR_AMENDING, hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
@@ -12,7 +13,6 @@ import { PendingEntries } from "../../modules/margin/client/pending_entries.ts";
 import { type Account, EMPTY_ACCOUNT, type Plan, planChange, planPlacement, sealingOf } from "../../modules/margin/client/planner.ts";
 import { provenPlaced } from "../../modules/margin/client/proven_terms.ts";
 import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
 import { chainIdOf } from "../orders/ids.ts";
 import type { Found } from "../orders/lookup.ts";
 import { isLostByReversal, lotsAgainst, REVERSAL_ADVICE } from "../orders/reversals.ts";

@@ -2,10 +2,10 @@
  *  another order than the bot means. */
 
 import { show } from "../../../client/modules/errors.ts";
+import type { OrderMode } from "../../../types/markets/market_operation.ts";
+import type { Side } from "../../../types/markets/terms.ts";
 import { meantHint } from "../../../types/near.ts";
 import { flagOf } from "../../modules/margin/client/context.ts";
-import type { OrderMode } from "../../types/markets/market_operation.ts";
-import type { Side } from "../../types/markets/markets.ts";
 import { chainIdOf, TRIGGER_ID_MAX } from "../orders/ids.ts";
 import type { OrderName } from "../orders/sent_orders.ts";
 import type { Terms } from "../orders/terms.ts";

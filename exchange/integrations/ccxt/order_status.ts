@@ -2,8 +2,8 @@
 
 import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import { show } from "../../../client/modules/errors.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { flagOf } from "../../modules/margin/client/context.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
 import { listEnded, placedMsOf } from "../orders/history.ts";
 import type { Found } from "../orders/lookup.ts";
 import { isLive, type State } from "../orders/order.ts";

@@ -1,9 +1,9 @@
 /** The trades of a market and of the bot's own subaccounts, as CCXT's trade structure. */
 
 import { formatGrains, formatPrice, formatSize } from "../../../client/catalog.ts";
+import type { Side, SubaccountId } from "../../../types/markets/terms.ts";
 import type { Fill } from "../../client/market_answers.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
-import type { Side, SubaccountId } from "../../types/markets/markets.ts";
 import { readFills } from "../orders/trigger_events.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";

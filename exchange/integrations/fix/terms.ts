@@ -3,11 +3,11 @@
 import { formatSize, type MarketInfo, parseSize } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/index.ts";
 import { asInput } from "../../../client/modules/assets.ts";
+import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import { previewOrder } from "../../client/market_preview.ts";
 import { notPerpetual, notSent } from "../../client/markets/orders.ts";
 import { subaccountFor } from "../../modules/margin/client/subaccounts.ts";
 import { termsFor } from "../../modules/margin/client/terms.ts";
-import type { OrderMode } from "../../types/markets/market_operation.ts";
 import type { Placement, Terms } from "../orders/terms.ts";
 import type { Venue } from "../orders/venue.ts";
 import { type Fields, parseTime } from "./message.ts";

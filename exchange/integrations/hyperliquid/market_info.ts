@@ -1,9 +1,9 @@
 /** The responses about markets: their lists, prices, books and funding. */
 
+import type { BookLevel } from "../../../types/markets/terms.ts";
 import type { BookAnswer } from "../../client/market_answers.ts";
 import { leverageMaxOf } from "../../modules/margin/client/preview.ts";
 import { contractHoursRoute, HOUR_MS } from "../../modules/margin/wire/history_routes.ts";
-import type { BookLevel } from "../../types/markets/markets.ts";
 import { AGES_MS, type Context } from "./context.ts";
 import { type Listed, SPOT_ASSET_FIRST } from "./listing.ts";
 import { averageOf, decimalOf, moneyOf, paddedPrice, priceOf, ratioOf, sizeOf } from "./numbers.ts";

@@ -2,9 +2,9 @@
  *  placement. A trigger that has fired is one entry, together with its order. */
 
 import { inputError } from "../../../client/modules/errors.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
 import { HISTORY_PAGE_MAX, orderHistoryRoute } from "../../types/markets/history_routes.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
 import { type Found, foundOf, type Lookup } from "./lookup.ts";
 import { isLive } from "./order.ts";
 

@@ -1,9 +1,9 @@
 /** The state of a gateway's orders. Requests and the chain's events change it, and each change is stored and reported. It sends nothing. */
 
+import type { Side } from "../../../types/markets/terms.ts";
 import type { MarketChange } from "../../client/market_answers.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
-import type { Side } from "../../types/markets/markets.ts";
 import {
   type Asked,
   type Change,

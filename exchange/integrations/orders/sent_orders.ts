@@ -4,9 +4,9 @@
 import type { Client } from "../../../client/modules/client.ts";
 import type { ClientError } from "../../../client/modules/errors.ts";
 import { EXPIRES_AFTER_MAX } from "../../../client/modules/relay.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { notSent } from "../../client/markets/orders.ts";
 import { PendingEntries } from "../../modules/margin/client/pending_entries.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
 import { outcomeOf } from "./outcome.ts";
 import type { Operations, Terms } from "./terms.ts";
 

@@ -4,6 +4,7 @@
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { Failure } from "../../../client/modules/failures.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { PAGE_COUNT_MAX } from "../../../types/rpc/module_routes.ts";
 import type { Fill, OrderStatus } from "../../client/market_answers.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
@@ -11,7 +12,6 @@ import { canAmendTriggers, FOR_AMENDING } from "../../modules/margin/client/earl
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
 import { placedTermsOf } from "../../modules/margin/wire/trigger_events.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../types/markets/history_routes.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
 import { TRADES_PAGE_MAX } from "../../types/markets/routes.ts";
 import type { TriggerChange } from "../../types/markets/trigger_change.ts";
 import type { KnownOrder } from "./sent_orders.ts";

@@ -8,6 +8,8 @@ import { moduleVersion } from "../../../client/modules/versions.ts";
 import { noteSigned } from "../../../client/nonces.ts";
 import { atTurnEnd } from "../../../client/submissions.ts";
 import { assert } from "../../../types/assert.ts";
+import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../../types/markets/codes.ts";
+import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import type { Infer } from "../../../types/schema/index.ts";
 import type { BookAnswer } from "../../client/market_answers.ts";
@@ -17,9 +19,7 @@ import { provenLimit } from "../../client/markets/proven_marks.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import { type EndedTrigger, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
-import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../types/markets/codes.ts";
 import { agentsRoute, HISTORY_PAGE_MAX } from "../../types/markets/history_routes.ts";
-import type { SubaccountId } from "../../types/markets/markets.ts";
 import type { TriggerChange } from "../../types/markets/trigger_change.ts";
 import type { Rules, Terms } from "./terms.ts";
 

@@ -4,10 +4,10 @@
 
 import { blockHeaderCodec } from "../../../types/blocks/block_header.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
+import { markets } from "../../../types/markets/declaration.ts";
 import { defineModule, type Values } from "../../../types/modules/declaration.ts";
 import { t } from "../../../types/schema/index.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
-import { markets } from "../../types/markets/declaration.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { CALL_BYTES_MAX, PACKET_BYTES_MAX, PACKET_RESULTS, packetFields } from "./wire/packet.ts";
 import * as terms from "./wire/terms.ts";

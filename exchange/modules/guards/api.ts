@@ -1,9 +1,9 @@
 /** The declaration of the guards module (SPEC.md).
  *  Money is in scaled base units, or in the units of a quote asset (X1). An account of 32 zero bytes is nobody. */
 
+import { markets } from "../../../types/markets/declaration.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t } from "../../../types/schema/index.ts";
-import { markets } from "../../types/markets/declaration.ts";
 import { margin } from "../margin/api.ts";
 import { DAILY_LIMIT_BYTES, DAILY_LIMITS_MAX, LISTED_MAX, REASON_BYTES_MAX } from "./wire/limits.ts";
 

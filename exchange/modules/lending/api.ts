@@ -3,9 +3,9 @@
  *  An asset that serves as collateral is named by its spot `market`, and counts in that market's lots. A pool is named by its quote
  *  `asset`. Money is scaled base units of that asset, and rates are millionths. */
 
+import { markets } from "../../../types/markets/declaration.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t } from "../../../types/schema/index.ts";
-import { markets } from "../../types/markets/declaration.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { margin } from "../margin/api.ts";
 import { oracles } from "../oracles/api.ts";

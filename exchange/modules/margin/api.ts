@@ -2,9 +2,9 @@
  *  Prices are ticks, sizes lots, money scaled base units, and rates millionths. Fields have no sign, so a signed amount is a pair of which
  *  at least one is 0. Queries return signed numbers. */
 
+import { markets } from "../../../types/markets/declaration.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t } from "../../../types/schema/index.ts";
-import { markets } from "../../types/markets/declaration.ts";
 import { TRIGGER_CHANGES, TRIGGER_ENDS } from "../../types/markets/trigger_change.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { oracles } from "../oracles/api.ts";

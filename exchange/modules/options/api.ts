@@ -3,9 +3,9 @@
  *  A series is a dated future, a call or a put. It belongs to a perpetual, whose feed, asset, lot, tick, fees and fund it shares, and which
  *  the field `perpetual` names by its market. Prices and strikes are ticks, sizes lots, money scaled base units, and rates millionths. */
 
+import { markets } from "../../../types/markets/declaration.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t } from "../../../types/schema/index.ts";
-import { markets } from "../../types/markets/declaration.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { margin } from "../margin/api.ts";
 import { POSITIONS_MAX } from "../margin/wire/contracts.ts";

@@ -1,8 +1,8 @@
 /** The declaration of the settlement module: delivery versus payment, and dividends (SPEC.md). Amounts are smallest units. */
 
+import { markets } from "../../../types/markets/declaration.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t } from "../../../types/schema/index.ts";
-import { markets } from "../../types/markets/declaration.ts";
 
 export const OFFER_DAYS_MAX = 30;
 export const RECORD_DAYS_MAX = 366;

@@ -8,6 +8,7 @@ import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
 import { tuneHeap } from "../../../node/operator/heap.ts";
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
 import { gasSlot } from "../../../types/fees/work.ts";
+import { SHARDS_MAX } from "../../../types/markets/root_limits.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import type { SealingBackend } from "../../../types/sealing/sealing.ts";
 import { state as guardsState } from "../../modules/guards/state/index.ts";
@@ -33,7 +34,6 @@ import { OptionsFixture } from "../../modules/options/test/options_fixture.ts";
 import { state as shardsState } from "../../modules/shards/state/index.ts";
 import { statements } from "../../modules/statements/api.ts";
 import { state as statementsState } from "../../modules/statements/state/index.ts";
-import { SHARDS_MAX } from "../../types/shards/limits.ts";
 import { shards } from "../../types/shards/shards.ts";
 import { type Filling, fullOf, OPEN_MAX, range, type Timed, timeBlock } from "./fullest_block.ts";
 

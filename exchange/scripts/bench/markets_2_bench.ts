@@ -4,8 +4,8 @@
 import process from "node:process";
 import { medianOf } from "../../../scripts/bench/harness.ts";
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
+import { MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
-import { MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
 import { byMaker, type Fields, fillBook, MAKERS, type MarketsFigures, MarketsFixture, MIDDLE, measure } from "./markets_bench.ts";
 
 const TURNS = 6;

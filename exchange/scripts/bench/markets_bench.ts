@@ -15,19 +15,19 @@ import type { ParsedTransaction } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../../types/ids.ts";
+import {
+  encodeMarketOperation,
+  MARKET_OPERATION_KINDS as KINDS,
+  type MarketOperation,
+  ORDER_OPTIONS,
+} from "../../../types/markets/market_operation.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/parameters.ts";
 import { FIRST_RULES } from "../../../types/protocol_rules.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { buildTransaction, OPERATION_BYTES, type Operation } from "../../../types/transactions/transaction.ts";
 import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
 import { marketsWithLimits } from "../../modules/markets/state/index.ts";
 import { MARKET_EVENT_BYTES, MARKET_EVENT_TYPES } from "../../types/markets/market_event.ts";
-import {
-  encodeMarketOperation,
-  MARKET_OPERATION_KINDS as KINDS,
-  type MarketOperation,
-  ORDER_OPTIONS,
-} from "../../types/markets/market_operation.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 
 /** Microseconds of CPU per operation, or per fill for the fill figures. */
 export interface MarketsFigures {
@@ -64,7 +64,7 @@ const LAYERS = 16;
 const ORDERS_OF_MAKER = 2_000;
 const ROUNDS = 9;
 
-/** Numbers of one operation; how `exchange/types/markets/market_operation.ts` lays them out. */
+/** Numbers of one operation; how `types/markets/market_operation.ts` lays them out. */
 export interface Fields {
   readonly kind: number;
   readonly options?: number;

@@ -7,9 +7,9 @@ import { medianOf } from "../../../scripts/bench/harness.ts";
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
+import { HUB } from "../../../types/markets/root_limits.ts";
 import { marketsOf } from "../../modules/markets/state/index.ts";
 import { startShardWorkers } from "../../modules/shards/node/threads/workers.ts";
-import { HUB } from "../../types/shards/limits.ts";
 import { requireSuccess, ShardsFixture } from "./shards_fixture.ts";
 
 type Ledgers = Readonly<Record<"inline" | "threaded", Ledger>>;

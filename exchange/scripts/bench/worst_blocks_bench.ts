@@ -3,10 +3,10 @@
  *  Run: node exchange/scripts/bench/worst_blocks_bench.ts [count] [revision] [case …] */
 
 import { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { BTC, COIN, DOLLAR, MarginFixture, op, order, type Plan, SPOT, START_PRICE, USD } from "../../modules/margin/sim/fixture.ts";
 import { OptionsFixture } from "../../modules/options/test/options_fixture.ts";
-import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../types/markets/markets.ts";
 
 interface Setting {

@@ -2,7 +2,7 @@
 
 import type { Stream } from "../../../chaos/trace/streams.ts";
 import { assert } from "../../../types/assert.ts";
-import type { Side } from "../../types/markets/markets.ts";
+import type { Side } from "../../../types/markets/terms.ts";
 import { type AccountRecord, describeOpen } from "./chain_record.ts";
 import {
   type FrontEnd,

@@ -7,13 +7,14 @@ import type { LedgerReader } from "../../../node/modules/service.ts";
 import { type ExecutableBlock, type ExecutionResult, TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import type { Side } from "../../../types/markets/terms.ts";
 import { OPERATION_BYTES, type Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { ISOLATED_SUBACCOUNTS_FROM } from "../../modules/margin/client/subaccounts.ts";
 import type { Output } from "../../modules/margin/client/views.ts";
 import { decodeMarketEvents } from "../../types/markets/market_event.ts";
-import { decodeMarketOperation } from "../../types/markets/market_operation.ts";
-import { type MarketsReader, type OpenOrder, SENT_ORDER_ID_FIRST, type Side } from "../../types/markets/markets.ts";
+import { type MarketsReader, type OpenOrder, SENT_ORDER_ID_FIRST } from "../../types/markets/markets.ts";
 import { eventKeyOf, numberOfPrice, type Terms } from "./front_end.ts";
 
 export interface OpenState extends Terms {

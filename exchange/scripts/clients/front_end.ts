@@ -5,7 +5,7 @@ import type { Stream } from "../../../chaos/trace/streams.ts";
 import type { ClientOptions } from "../../../client/modules/session.ts";
 import type { Signer } from "../../../client/signer.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
-import type { Side } from "../../types/markets/markets.ts";
+import type { Side } from "../../../types/markets/terms.ts";
 
 /** CT3: an order's number is its price modulo this, through all amendments. Number 0 is for the venue's own orders. */
 export const PRICE_STEP = 1_000;

@@ -2,11 +2,11 @@
 
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
+import type { Side } from "../../../types/markets/terms.ts";
 import { placeOrder, quoteLayer } from "../../client/market_operations.ts";
 import { markets } from "../../client/markets/index.ts";
 import { margin } from "../../modules/margin/client/index.ts";
 import { type OraclesClient, oracles } from "../../modules/oracles/client/index.ts";
-import type { Side } from "../../types/markets/markets.ts";
 import { NEW_TICK, tickOf } from "./chain_record.ts";
 import { type Order, PRICE_STEP, sizeOf, type Terms } from "./front_end.ts";
 import { programs, sleep } from "./runtime/clock.ts";

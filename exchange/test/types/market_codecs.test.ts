@@ -7,19 +7,20 @@ import { hashes, integersFrom, record } from "../../../test/support/arbitraries.
 import { holds } from "../../../test/support/property.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import {
+  decodeMarketOperation,
+  encodeMarketOperation,
+  MARKET_OPERATION_KINDS,
+  type MarketOperation,
+} from "../../../types/markets/market_operation.ts";
+import { MARKET_STATES } from "../../../types/markets/terms.ts";
+import {
   decodeMarketEvents,
   encodeMarketEvent,
   GONE_REASONS,
   MARKET_EVENT_BYTES,
   type MarketEvent,
 } from "../../types/markets/market_event.ts";
-import {
-  decodeMarketOperation,
-  encodeMarketOperation,
-  MARKET_OPERATION_KINDS,
-  type MarketOperation,
-} from "../../types/markets/market_operation.ts";
-import { MARKET_STATES, quoteOfOrderId, quoteOrderId } from "../../types/markets/markets.ts";
+import { quoteOfOrderId, quoteOrderId } from "../../types/markets/markets.ts";
 
 const uint = (bits: number): fc.Arbitrary<number> => integersFrom(0, 2 ** bits - 1);
 const sides = fc.constantFrom("buy", "sell");

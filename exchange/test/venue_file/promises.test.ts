@@ -8,6 +8,7 @@ import { pend, transfer } from "../../../client/operations.ts";
 import { keyChangeSigningBytes, rekey } from "../../../modules/rekey/api.ts";
 import { symbols } from "../../../types/assets/symbols.ts";
 import { concatBytes, fromHex } from "../../../types/bytes.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { FEE_ACCOUNT, operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { variablesIn } from "../../cli/network_venue.ts";
 import { margin } from "../../modules/margin/api.ts";
@@ -19,7 +20,6 @@ import { callOf, creationOf, installOf, uploadsOf } from "../../modules/programs
 import { scriptCode, steps } from "../../modules/programs/sim/script.ts";
 import { shards } from "../../modules/shards/api.ts";
 import { venue as keys } from "../../modules/venue/api.ts";
-import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../types/markets/markets.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../types/venue/announcement.ts";
 import { DAY_MS, DOLLAR, idOf, openExampleVenue, slotsOf } from "../support/example_venue.ts";

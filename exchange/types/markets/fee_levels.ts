@@ -1,7 +1,7 @@
 /** The fee tiers of the spot markets (X27), and their bytes in `setSpotFees` (X332). */
 
 import { formatPercent, parsePercent } from "../../../types/assets/units.ts";
-import type { FeeLevel } from "./markets.ts";
+import type { FeeLevel } from "../../../types/markets/parameters.ts";
 
 /** The volume in 8 bytes, and the taker's and the maker's rate in 4 each, with a sign. All are little-endian. */
 export const FEE_LEVEL_BYTES = 16;

@@ -12,7 +12,7 @@ import {
   type Step,
   stepOfDecimals,
 } from "../../../types/assets/units.ts";
-import type { Admission, Listing, Listings, MarketParameters } from "./markets.ts";
+import type { Admission, Listing, Listings, MarketParameters } from "../../../types/markets/parameters.ts";
 
 export interface NamedAsset {
   readonly asset: number;

@@ -1,7 +1,7 @@
 /** What happened in the markets of a block, 64 bytes an event (X58), in the order in which it happened. The ledger writes the words; everybody
  *  else reads and writes events here. Subaccounts are named by their slot in the state. */
 
-import { MARKET_STATES, type MarketState, type Side } from "./markets.ts";
+import { MARKET_STATES, type MarketState, type Side } from "../../../types/markets/terms.ts";
 
 export const MARKET_EVENT_BYTES = 64;
 

@@ -7,12 +7,10 @@
 
 import { type Codec, defineCodec, ssz } from "../../../types/codec.ts";
 import { Height } from "../../../types/ids.ts";
-import { SHARDS_DEPTH } from "../shards/limits.ts";
+import { EVENTS_DEPTH, RECEIPTS_DEPTH, SHARDS_DEPTH } from "../../../types/markets/root_limits.ts";
 import { MARKET_EVENT_BYTES } from "./market_event.ts";
 
 /** log2 of the most entries in each list. */
-export const EVENTS_DEPTH = 24;
-export const RECEIPTS_DEPTH = 15;
 export const HISTORY_DEPTH = 40;
 export const SUBACCOUNTS_DEPTH = 26;
 export const HOLDINGS_DEPTH = 28;

@@ -1,12 +1,18 @@
-/** Markets as every part of the system sees them: what a chain chooses for them, their terms, and what reads answer. The rules (X1 to X28)
- *  belong to the ledger. Amounts are numbers: markets count in scaled base units, of which there are less than 2^52 of any asset. */
+/** What reads of the markets answer, and the ids of orders. The rules (X1 to X28) belong to the ledger. Amounts are in scaled base units. */
 
-import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { ShardLoad } from "../shards/port.ts";
-
-/** The reserved account that holds all funds of the markets. It cannot send transactions on a chain with markets. */
-export const MARKETS_ACCOUNT: AccountId = toHex<AccountId>(asciiBytes("sealstone markets account 000001"));
+import type { MarketParameters } from "../../../types/markets/parameters.ts";
+import type {
+  AgentRights,
+  Book,
+  BookLevel,
+  Holding,
+  Market,
+  MarketAsset,
+  Side,
+  Subaccount,
+  SubaccountId,
+} from "../../../types/markets/terms.ts";
 
 /** Stands for all markets where an operation names one. */
 export const ALL_MARKETS = 2 ** 32 - 1;
@@ -17,71 +23,6 @@ export const SENT_ORDER_ID_FIRST = ORDER_ID_MAX + 2 ** 51;
 /** X236: whether `cancel` may name this id. That of a quote or a liquidation is refused. */
 export const isCancellableId = (id: number): boolean => id < ORDER_ID_MAX || id >= SENT_ORDER_ID_FIRST + 2 ** 32;
 export const QUOTE_LAYERS = 16;
-
-/** noTakers: orders rest and nothing trades, while a first book builds up. */
-export const MARKET_STATES = { open: 0, noTakers: 1, cancelsOnly: 2 } as const;
-export type MarketState = keyof typeof MARKET_STATES;
-
-export type Side = "buy" | "sell";
-
-/** The trading fees, in millionths of the value, for an account that has traded at least `fromUnits` within 30 days. */
-export interface FeeLevel {
-  readonly fromUnits: number;
-  readonly takerPpm: number;
-  /** Negative for a maker rebate. */
-  readonly makerPpm: number;
-}
-
-/** What all validators of a chain with markets share. */
-export interface MarketParameters {
-  /** Admits assets, opens markets and sets their state; its subaccount 0 takes the fees of trades. */
-  readonly venue: AccountId;
-  /** For opening a subaccount, in the smallest unit of the chain's fee asset; never 0. */
-  readonly subaccountFee: bigint;
-  /** The minimum value of a new order, in units of the quote asset. */
-  readonly orderUnitsMin: number;
-  /** How far a taker may trade from the first price that it matches, in millionths. */
-  readonly bandPpm: number;
-  /** Ascending; the first begins at 0. */
-  readonly feeLevels: readonly FeeLevel[];
-}
-
-/** The defaults for a venue that sets no parameters. */
-export const DEFAULT_MARKET_FIGURES = {
-  orderUnitsMin: 10,
-  bandPpm: 100_000,
-  feeLevels: [
-    { fromUnits: 0, takerPpm: 450, makerPpm: 100 },
-    { fromUnits: 5_000_000, takerPpm: 400, makerPpm: 50 },
-    { fromUnits: 25_000_000, takerPpm: 350, makerPpm: 0 },
-    { fromUnits: 100_000_000, takerPpm: 300, makerPpm: -10 },
-    { fromUnits: 500_000_000, takerPpm: 250, makerPpm: -20 },
-  ],
-} as const satisfies Partial<MarketParameters>;
-
-/** An asset that the venue has admitted. */
-export interface MarketAsset {
-  readonly asset: number;
-  /** A scaled base unit is 10^grainDigits of the asset's smallest units. */
-  readonly grainDigits: number;
-  /** Scaled base units that make about a dollar; 0: no prices are quoted in it. */
-  readonly unit: number;
-  /** Scaled base units of it in all subaccounts together. */
-  readonly held: number;
-}
-
-export interface Market {
-  readonly market: number;
-  readonly base: number;
-  readonly quote: number;
-  /** Scaled base units of `base` per unit of size. */
-  readonly lot: number;
-  /** Scaled base units of `quote` that one lot at a price of 1 is worth. */
-  readonly tickValue: number;
-  readonly state: MarketState;
-  /** X84: only in a contract market, whose `base` equals its `quote`. The id of the module that clears it. */
-  readonly clearing?: number;
-}
 
 /** How a market trades in version 2 (X54, X71, X47). Prices are in ticks. */
 export interface MarketConditions {
@@ -101,69 +42,6 @@ export interface MarketHalt {
   readonly market: number;
   readonly reason: string;
 }
-
-/** The arguments of `assetAdmit` and `marketOpen`. */
-export type Admission = Omit<MarketAsset, "held">;
-export type Listing = Omit<Market, "market" | "state" | "clearing">;
-
-/** X63: the assets that are admitted and the markets that are open from genesis on. */
-export interface Listings {
-  readonly assets: readonly Admission[];
-  readonly markets: readonly Listing[];
-}
-
-export const LISTED_MARKETS_MAX = 4_096;
-
-export interface BookLevel {
-  /** In ticks. */
-  readonly price: number;
-  /** In lots, of all orders at this price. */
-  readonly size: number;
-  readonly orders: number;
-}
-
-export interface Book {
-  readonly market: number;
-  /** Best prices first. */
-  readonly bids: readonly BookLevel[];
-  readonly asks: readonly BookLevel[];
-}
-
-export interface SubaccountId {
-  readonly owner: AccountId;
-  /** 0 to 65,535. */
-  readonly number: number;
-}
-
-/** In scaled base units. */
-export interface Holding {
-  readonly asset: number;
-  readonly free: number;
-  /** Reserved for open orders. */
-  readonly reserved: number;
-  /** Value traded in the current 30 days and in the 30 days before, where prices are quoted in this asset. */
-  readonly volume: number;
-  readonly volumeBefore: number;
-}
-
-export interface Subaccount extends SubaccountId {
-  /** The slot by which events refer to the subaccount. */
-  readonly slot: number;
-  readonly holdings: readonly Holding[];
-  readonly openOrders: number;
-  /** Above this height all its orders are cancelled; 0: never. */
-  readonly cancelAfter: number;
-  /** X237: from this block time on all its orders are cancelled. Left out: never. */
-  readonly cancelAfterMs?: number;
-  /** A quote with this number or a higher one is too old in no market. */
-  readonly quoteNumber: number;
-  /** X54: the greatest value of one order, in units. Left out: no limit. */
-  readonly orderUnitsMax?: number;
-  /** X78: the first height whose events mean it by its slot. Version 1 does not record it. */
-  readonly fromHeight?: number;
-}
-
-export type AgentRights = "none" | "cancel" | "trade";
 
 /** What an account may do for somebody else's subaccount. */
 export interface Agent {
@@ -194,6 +72,14 @@ export interface OpenOrder {
 export interface OrderFlags {
   readonly isPostOnly?: true;
   readonly isReduceOnly?: true;
+}
+
+/** SH14: the gas of one block, as far as it was paid for (FE2). It is no part of the state. */
+export interface ShardLoad {
+  /** By shard. The hub's includes all that names no market. */
+  readonly shards: readonly number[];
+  /** Only the markets that had any. */
+  readonly markets: readonly { readonly market: number; readonly gas: number }[];
 }
 
 /** SH11: how the markets are spread over shards. */

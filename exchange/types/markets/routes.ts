@@ -1,5 +1,6 @@
 /** The RPC routes of markets. Prices are in ticks, sizes in lots, and money is in scaled base units. */
 
+import { type AgentRights, MARKET_STATES, type MarketState } from "../../../types/markets/terms.ts";
 import { resultProofRoute } from "../../../types/rpc/receipt_proof.ts";
 import { defineRoute, parameter } from "../../../types/rpc/route.ts";
 import {
@@ -19,7 +20,7 @@ import {
 } from "../../../types/rpc/values.ts";
 import { t } from "../../../types/schema/index.ts";
 import { GONE_REASONS, type GoneReason } from "./market_event.ts";
-import { type AgentRights, MARKET_STATES, type MarketState, ORDER_ID_MAX } from "./markets.ts";
+import { ORDER_ID_MAX } from "./markets.ts";
 
 export const BOOK_DEPTH_MAX = 1_000;
 export const CANDLES_MAX = 1_000;

@@ -1,10 +1,10 @@
 /** The RPC route that reports where markets trade, and a node's forecast of their gas (SH21). */
 
 import { HISTORY_STEPS } from "../../../types/fees/forecast.ts";
+import { LISTED_MARKETS_MAX } from "../../../types/markets/parameters.ts";
+import { SHARDS_MAX } from "../../../types/markets/root_limits.ts";
 import { defineRoute, type ResponseOf } from "../../../types/rpc/route.ts";
 import { t } from "../../../types/schema/index.ts";
-import { LISTED_MARKETS_MAX } from "../markets/markets.ts";
-import { SHARDS_MAX } from "./limits.ts";
 
 const whole = t.integer();
 const rates = {

@@ -1,11 +1,11 @@
 /** The declaration of the shards module: order books on several threads (exchange/modules/shards/SPEC.md). It stands here because the SDK uses it
  *  too. Amounts are scaled base units (X1). */
 
+import { markets } from "../../../types/markets/declaration.ts";
+import { LISTED_MARKETS_MAX } from "../../../types/markets/parameters.ts";
+import { HUB, SHARDS_MAX } from "../../../types/markets/root_limits.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t } from "../../../types/schema/index.ts";
-import { markets } from "../markets/declaration.ts";
-import { LISTED_MARKETS_MAX } from "../markets/markets.ts";
-import { HUB, SHARDS_MAX } from "./limits.ts";
 
 export { HUB, SHARDS_MAX };
 

@@ -2,10 +2,15 @@
 
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { markets } from "../../../types/markets/declaration.ts";
+import {
+  decodeMarketOperation,
+  encodeMarketOperation,
+  MARKET_OPERATION_KINDS,
+  type MarketOperation,
+} from "../../../types/markets/market_operation.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { OPERATION_BYTES, operationFromSsz, operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
-import { markets } from "../markets/declaration.ts";
-import { decodeMarketOperation, encodeMarketOperation, MARKET_OPERATION_KINDS, type MarketOperation } from "../markets/market_operation.ts";
 
 /** The arguments of `announce`. */
 export interface Announced {

@@ -1,9 +1,9 @@
 /** The declaration of the venue module: keys with a threshold, a guardian, and announcements that wait (exchange/modules/venue/SPEC.md). It stands
  *  here because the SDK uses it too. */
 
+import { markets } from "../../../types/markets/declaration.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { type InferShape, t } from "../../../types/schema/index.ts";
-import { markets } from "../markets/declaration.ts";
 
 export const VENUE_KEYS_MAX = 9;
 export const VENUE_DELAY_MS_DEFAULT = 48 * 3_600_000;

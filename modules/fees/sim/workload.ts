@@ -9,8 +9,8 @@ import type { ModuleWorkload, WorkloadContext } from "../../../chaos/workload/mo
 import { sealOperations } from "../../../chaos/workload/sealed_workload.ts";
 import { operation } from "../../../chaos/workload/sending.ts";
 import type { Outcome } from "../../../chaos/workload/simulated_client.ts";
-import { encodeMarketOperation } from "../../../exchange/types/markets/market_operation.ts";
 import { Height } from "../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { fees } from "../api.ts";
 import { parametersFrom } from "../parameters.ts";
 

@@ -2,12 +2,12 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { encodeMarketOperation } from "../../../exchange/types/markets/market_operation.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../../exchange/types/markets/markets.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { ALICE, BOB, CAROL, GENESIS_TIME_MS, operation, transfer, VALIDATOR_ACCOUNT } from "../../../test/ledger/ledger_fixture.ts";
 import { genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { priceAt } from "../../../types/fees/prices.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/parameters.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { FeeFixture, PAY, planned } from "./fee_fixture.ts";

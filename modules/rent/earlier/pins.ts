@@ -1,6 +1,6 @@
 /** CS2 before the change `emergencyKeysPinned`. */
 
-import { MARKETS_ACCOUNT } from "../../../exchange/types/markets/markets.ts";
+import { MARKETS_ACCOUNT } from "../../../types/markets/parameters.ts";
 import {
   BUILDER_BOND_ACCOUNT,
   FEE_ACCOUNT,

@@ -3,13 +3,13 @@
 import t from "tap";
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { encodeMarketOperation } from "../../../exchange/types/markets/market_operation.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../../exchange/types/markets/markets.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { PAYLOAD, PAYLOAD_AT } from "../../../ledger/transactions/transaction_bytes.ts";
 import { ALICE, account, BOB, FEE_ASSET, operation, testGenesis, transfer } from "../../../test/ledger/ledger_fixture.ts";
 import { call, genesisPlanOf, linkedToNext, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";
 import { MODULES } from "../../../test/support/modules.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/parameters.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { revision, revisionModuleOf } from "../../../types/modules/revision.ts";
 import { doublingsOf } from "../../../types/modules/rows.ts";

@@ -2,12 +2,12 @@
 
 import { BUNDLE_REFUSALS } from "../../../engine/builder/bundle.ts";
 import { POOL_REFUSALS, SEALED_REFUSALS } from "../../../engine/mempool/refusals.ts";
-import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES } from "../../../exchange/types/markets/codes.ts";
 import { BUILDER_CODE_DESCRIPTIONS, BUILDER_CODES } from "../../../modules/builders/codes.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { MEMBER_CODE_DESCRIPTIONS, MEMBER_CODES, REPORT_CODE_DESCRIPTIONS, REPORT_CODES } from "../../../modules/members/codes.ts";
 import { BAD_SIGNATURE, BUSY, STOPPING } from "../../../node/ingress/refusals.ts";
 import type { Refusal } from "../../../types/application.ts";
+import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES } from "../../../types/markets/codes.ts";
 import { MODULE_CODE_DESCRIPTIONS, MODULE_CODES, PLAN_CODES, PLAN_HINTS } from "../../../types/modules/result_codes.ts";
 import {
   OPERATION_CODE_DESCRIPTIONS,

@@ -3,7 +3,6 @@
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { fitsBlockGas } from "../../../engine/replica/offer_flow.ts";
-import { MARKET_OPERATION_KINDS } from "../../../exchange/types/markets/market_operation.ts";
 import { WORK_DEFAULTS } from "../../../ledger/modules/limits.ts";
 import { fees } from "../../../types/fees/fees.ts";
 import { declaredWeightsOf, gasOfOperations, weightsOf } from "../../../types/fees/gas.ts";
@@ -11,6 +10,7 @@ import { BLOCK_GAS_MAX } from "../../../types/fees/prices.ts";
 import { isBelowPrices } from "../../../types/fees/refusals.ts";
 import * as figures from "../../../types/fees/work.ts";
 import { BUNDLE_TRANSACTIONS_MAX, SEALED_LANE_BYTES_MAX } from "../../../types/limits.ts";
+import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { revisionModuleOf } from "../../../types/modules/revision.ts";
 import { TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";

@@ -1,7 +1,7 @@
 /** All balances, and what has changed them in the present block. The change comes from the state and its causes from events, so a cause
  *  that the index does not know shows as `other`, and never makes a balance wrong (IX4). */
 
-import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { Batch } from "../database/batch.ts";
 import { decimalOf } from "../decimals.ts";
 import { type Asset, remember } from "./terms.ts";

@@ -1,7 +1,7 @@
 /** What the files of this folder share while they turn one block into rows. */
 
 import type { LedgerReader } from "../../../../node/modules/service.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { Batch } from "../database/batch.ts";
 import type { Balances } from "./balances.ts";
 import type { Terms } from "./terms.ts";

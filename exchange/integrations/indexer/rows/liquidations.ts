@@ -1,10 +1,10 @@
 /** The rows of liquidations. The state shows an account only after the block, when it may be healthy again, so the block's trades are
  *  taken back from its figures. */
 
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { POSITION_UNITS_MIN } from "../../../modules/margin/limits.ts";
 import { rateCeil } from "../../../modules/margin/state/numbers.ts";
 import type { Booking } from "../../../modules/margin/wire/journal.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { RowContext } from "./context.ts";
 import { marginAssetOf } from "./contracts.ts";
 import { type MarginEvent, type MarginOutput, queryMargin } from "./modules.ts";

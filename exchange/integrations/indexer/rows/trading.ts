@@ -1,11 +1,12 @@
 /** The rows of orders, fills, funding and trading fees. */
 
+import type { Side, SubaccountId } from "../../../../types/markets/terms.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { margin } from "../../../modules/margin/api.ts";
 import type { Booking } from "../../../modules/margin/wire/journal.ts";
 import { originOfOrderId } from "../../../types/markets/history_routes.ts";
 import type { FillEvent, GoneEvent, MarketEvent, RestedEvent } from "../../../types/markets/market_event.ts";
-import type { MarketsReader, Side, SubaccountId } from "../../../types/markets/markets.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { decimalOf } from "../decimals.ts";
 import type { RowContext } from "./context.ts";
 import { marketsOf } from "./modules.ts";

@@ -2,6 +2,7 @@
 
 import type { LoggedMovement } from "../../../../ledger/bank/movement_log.ts";
 import { toHex } from "../../../../types/bytes.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/parameters.ts";
 import {
   BUILDER_BOND_ACCOUNT,
   FEE_ACCOUNT,
@@ -9,7 +10,6 @@ import {
   STORAGE_DEPOSIT_ACCOUNT,
 } from "../../../../types/transactions/transaction.ts";
 import { custody } from "../../../modules/custody/api.ts";
-import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { decimalOf } from "../decimals.ts";
 import type { RowContext } from "./context.ts";
 import { activeOf, type EventOf } from "./modules.ts";

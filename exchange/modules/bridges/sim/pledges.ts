@@ -4,8 +4,8 @@
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import type { Stream } from "../../../../chaos/trace/streams.ts";
 import { linked } from "../../../../chaos/workload/sending.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { lending } from "../../lending/api.ts";
 import { margin } from "../../margin/api.ts";

@@ -5,7 +5,7 @@ import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import { type Actor, FEE_ASSET } from "../../../../chaos/workload/genesis.ts";
 import { operation } from "../../../../chaos/workload/sending.ts";
 import { validatorSetContext } from "../../../../crypto/hashes.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { lending } from "../../lending/api.ts";
 import { peopleOf } from "../../venue/sim/index.ts";

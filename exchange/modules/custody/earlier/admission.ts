@@ -2,8 +2,8 @@
 
 import { compareAmounts } from "../../../../ledger/bank/amounts.ts";
 import type { PendingOperation } from "../../../../ledger/modules/interface.ts";
+import { MARKET_OPERATION_KINDS } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_KINDS } from "../../../../types/transactions/transaction.ts";
-import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { venue } from "../../../types/venue/venue.ts";
 import { type CustodyControls, type CustodyLog, custody } from "../api.ts";
 import type { CustodyContext } from "../state/context.ts";

@@ -1,6 +1,6 @@
 /** The model of X546, in BigInt. It scans the whole table for every swap. */
 
-import type { Market } from "../../../types/markets/markets.ts";
+import type { Market } from "../../../../types/markets/terms.ts";
 import { ALL, type Context } from "./model_operations.ts";
 
 /** One side of a spot fill. `money` is what it pays or gets, after its fee. */

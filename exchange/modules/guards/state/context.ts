@@ -2,7 +2,7 @@
 
 import type { ModuleContext, ValuesOf } from "../../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { MarginService } from "../../margin/state/service.ts";
 import type { Framed, MarketsService } from "../../markets/state/service.ts";
 import type { guards } from "../api.ts";

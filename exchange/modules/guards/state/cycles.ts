@@ -1,6 +1,6 @@
 /** X546: the cost basis of what a subaccount has bought follows it through any spot markets, so that a cycle realises its loss. */
 
-import type { Market } from "../../../types/markets/markets.ts";
+import type { Market } from "../../../../types/markets/terms.ts";
 import { mulDivFloor } from "../../margin/state/service.ts";
 import { type GuardsContext, ROW_WORK, ROWS_MAX, type Row } from "./context.ts";
 import type { Counts } from "./counts.ts";

@@ -1,8 +1,8 @@
 /** The repeated hidden auction of a pool: HO5 orders, HO6 the close, HO7 settlement, and HO8 void auctions. */
 
 import { concatBytes, fromHex, toHex } from "../../../../types/bytes.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { disputeTimeOf } from "../../../../types/modules/dispute_time.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { AuctionRecord, HiddenInput, PoolRecord } from "../api.ts";
 import { type CiphertextParts, combinePoints, splitCiphertext } from "../crypto/commitments.ts";
 import type { OrderStatement } from "../crypto/statements.ts";

@@ -1,6 +1,6 @@
 /** HO30 The index of a midpoint pool in ticks of its market, and HO31 the price at which its auction crosses. */
 
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { REPORT_AGE_MS_MAX } from "../../oracles/wire/feeds.ts";
 import type { AuctionRecord, PoolRecord } from "../api.ts";
 import { collarAround } from "../wire/terms.ts";

@@ -1,7 +1,7 @@
 /** HO1 Pools from their opening to their retirement, and PM5 the value of a margin pool. */
 
+import { MARKET_STATES, type Market } from "../../../../types/markets/terms.ts";
 import { disputeTimeOf } from "../../../../types/modules/dispute_time.ts";
-import { MARKET_STATES, type Market } from "../../../types/markets/markets.ts";
 import { finalPriceOf, STATUS } from "../../margin/state/service.ts";
 import type { BandRecord, HiddenInput, HoldRecord, PoolRecord } from "../api.ts";
 import type { ListedPool } from "../wire/pool_list.ts";

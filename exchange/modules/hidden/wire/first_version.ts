@@ -3,10 +3,10 @@
  *  Money is scaled base units, as in the markets. Size is scaled base units of the base asset in an auction pool, and lots in a margin
  *  pool. A point is 32 bytes of ristretto255 in a `hash` field, and the identity is zero. */
 
+import { markets } from "../../../../types/markets/declaration.ts";
 import { defineModule } from "../../../../types/modules/declaration.ts";
 import { DISPUTE_CLOCK } from "../../../../types/modules/dispute_time.ts";
 import { t } from "../../../../types/schema/index.ts";
-import { markets } from "../../../types/markets/declaration.ts";
 import { venue } from "../../../types/venue/venue.ts";
 import { margin } from "../../margin/api.ts";
 import { INTEGER_BYTES, POINT_BYTES, POSITION_BYTES } from "./lists.ts";

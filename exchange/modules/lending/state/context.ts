@@ -1,7 +1,7 @@
 /** What the kernel and the earlier modules give the lending module, and what it keeps in memory. */
 
 import type { ModuleContext, ValuesOf } from "../../../../ledger/modules/interface.ts";
-import type { Market } from "../../../types/markets/markets.ts";
+import type { Market } from "../../../../types/markets/terms.ts";
 import type { CollateralPrice, MarginService, Store } from "../../margin/state/service.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { OracleService } from "../../oracles/state/service.ts";

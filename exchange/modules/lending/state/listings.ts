@@ -1,6 +1,6 @@
 /** The assets that serve as collateral: their records, and the venue's operations on them (X38). */
 
-import type { Market } from "../../../types/markets/markets.ts";
+import type { Market } from "../../../../types/markets/terms.ts";
 import { openFund, type Pool } from "../../margin/state/service.ts";
 import * as bounds from "../wire/terms.ts";
 import type { Input, Listing, ListingRecord, Outcome, Parts } from "./context.ts";

@@ -1,7 +1,7 @@
 /** X111: after the transactions, chooses whose collateral is sold and sends one order for each asset. After the markets have traded, it
  *  distributes the proceeds. */
 
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import * as margin from "../../margin/state/service.ts";
 import { LIQUIDATION_SLICES, SALE_WORK } from "../limits.ts";
 import { COLLATERAL_UNITS_MIN } from "../wire/terms.ts";

@@ -2,8 +2,8 @@
 
 import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
 import { formatUnits } from "../../../../client/units.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { valueOfLots } from "../../../client/markets/history_views.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import type { ContractHour, EndedTrigger, FillKind, FundingPayment, MarginFill } from "../wire/history_routes.ts";
 import { optionsViewOf } from "./view_parts.ts";
 import type { TriggerView } from "./views.ts";

@@ -1,8 +1,8 @@
 /** An order or a trigger in ticks and lots, as the planner takes it, and the conversions from and to what a node reports. It is pure. */
 
+import type { OrderMode } from "../../../../types/markets/market_operation.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import type { NewOrder } from "../../../client/market_operations.ts";
-import type { OrderMode } from "../../../types/markets/market_operation.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import { chosenOptionsOf } from "../wire/trigger_options.ts";
 import type { Output } from "./views.ts";
 

@@ -7,6 +7,7 @@ import type { ProvableReceipt, ReadOptions, Receipt, TransactionOptions, WaitOpt
 import { idOf } from "../../../../client/modules/session.ts";
 import { shareWithTurn } from "../../../../client/modules/turns.ts";
 import { parsePercent } from "../../../../client/units.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { placeOrder } from "../../../client/market_operations.ts";
 import { previewOrder } from "../../../client/market_preview.ts";
 import { cancelById, onFailure, URGENT } from "../../../client/markets/cancel.ts";
@@ -14,7 +15,7 @@ import { decimalOf, type MarketName, wholeNumberOf } from "../../../client/marke
 import { requireFeature } from "../../../client/markets/features.ts";
 import { followOutcome, modeOf, notSent, type OrderRequest, type OrderResult, type outcomeOf } from "../../../client/markets/orders.ts";
 import { provenLimit } from "../../../client/markets/proven_marks.ts";
-import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
+import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { keysOf, type MarginRequest } from "./accounts.ts";
 import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";

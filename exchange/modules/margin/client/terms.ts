@@ -2,8 +2,8 @@
 
 import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../../client/catalog.ts";
 import { InputError } from "../../../../client/units.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { priceBeyond } from "../../../client/market_preview.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import { TRIGGERS_MAX } from "../wire/contracts.ts";
 import { chosenOptionsOf } from "../wire/trigger_options.ts";
 import type { StoredTrigger } from "./order_terms.ts";

@@ -12,8 +12,8 @@ import {
 } from "../../../../client/catalog.ts";
 import { formatPercent } from "../../../../client/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
 import { DISTANCE_BANDS_PPM } from "../wire/contracts.ts";
 import type { Product } from "../wire/query_outputs.ts";

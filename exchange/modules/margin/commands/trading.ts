@@ -8,8 +8,8 @@ import { command } from "../../../../command/sdk/command_table.ts";
 import type { CommandTable } from "../../../../command/sdk/commands.ts";
 import { printReceipt } from "../../../../command/sdk/sending.ts";
 import { readSigner } from "../../../../command/sdk/testnet_account.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { asUsage, print, readCatalog } from "../../../command/sdk/trading.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "../../markets/commands/iceberg.ts";
 import {
   AMENDMENT,

@@ -1,7 +1,7 @@
 /** A chain of version 1 has no side tables, and keeps their content in the fields that wire.ts names (X240). */
 
 import { writeInteger } from "../../../../ledger/bank/amounts.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import { margin } from "../api.ts";
 import type { Pool } from "../state/pool.ts";
 import type { Account, Trigger } from "../state/records.ts";

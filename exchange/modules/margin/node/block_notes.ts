@@ -7,10 +7,11 @@ import type { AppendedBlock } from "../../../../storage/indexes/chain_database.t
 import type { ExecutableBlock, ExecutionResult } from "../../../../types/application.ts";
 import { fromHex } from "../../../../types/bytes.ts";
 import type { Height } from "../../../../types/ids.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { ModuleEvent } from "../../../../types/modules/event.ts";
 import { originOfOrderId } from "../../../types/markets/history_routes.ts";
-import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { roleOf } from "../../markets/node/account_history.ts";
 import { eventsOfType } from "../../markets/node/event_scan.ts";
 import { margin } from "../api.ts";

@@ -4,8 +4,8 @@
 
 import type { DatabaseSync } from "node:sqlite";
 import { fromHex } from "../../../../types/bytes.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { parseEventPosition } from "../../../../types/rpc/values.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { cursorOf, type HistoryFilter, SCANNED_MAX } from "../../markets/node/history_range.ts";
 import { type ContractHour, type FundingPayment, HOUR_MS } from "../wire/history_routes.ts";
 import type { ContractSample, MarginBlock } from "./block_notes.ts";

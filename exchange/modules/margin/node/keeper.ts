@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { KeeperContext, KeeperKind } from "../../../../node/history/keeper.ts";
 import { type Recorded, startRecording } from "../../../../node/history/recording.ts";
 import type { ChainId, Height } from "../../../../types/ids.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { HOUR_MS } from "../wire/history_routes.ts";
 import type { ContractSample, MarginBlock } from "./block_notes.ts";
 import { type Accrual, firstHourOf } from "./funding_store.ts";

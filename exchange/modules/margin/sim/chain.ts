@@ -18,13 +18,13 @@ import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../
 import { asciiBytes, toHex } from "../../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../../../types/ids.ts";
+import { type Admission, DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
 import type { Values } from "../../../../types/modules/declaration.ts";
 import { atVersion } from "../../../../types/modules/versions.ts";
 import { LATEST_REVISION } from "../../../../types/revisions.ts";
 import { encodeContent, type SealedEnvelope } from "../../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import { type Admission, DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../../markets/limits.ts";
 import { marketsWithLimits } from "../../markets/state/index.ts";

@@ -16,6 +16,9 @@ import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../
 import { asciiBytes, toHex } from "../../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import type { Layout, ModuleApi, Values } from "../../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../../types/modules/long_operation.ts";
 import { localErrorsOf } from "../../../../types/modules/result_codes.ts";
@@ -26,8 +29,6 @@ import { LATEST_REVISION } from "../../../../types/revisions.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
 import { buildTransaction, type Operation } from "../../../../types/transactions/transaction.ts";
 import { decodeMarketEvents, type MarketEvent } from "../../../types/markets/market_event.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
-import { DEFAULT_MARKET_FIGURES, type Side } from "../../../types/markets/markets.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../../types/venue/venue.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../../markets/limits.ts";

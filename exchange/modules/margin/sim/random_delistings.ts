@@ -2,7 +2,7 @@
 
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import type { Stream } from "../../../../chaos/trace/streams.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { margin } from "../api.ts";
 import { type Sending, VENUE } from "./chain.ts";
 import type { Store } from "./model/store.ts";

@@ -4,8 +4,8 @@
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import type { Stream } from "../../../../chaos/trace/streams.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { margin } from "../api.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";

@@ -4,7 +4,7 @@ import { type Script, type ScriptContext, send, waitFor } from "../../../../chao
 import { query } from "../../../../chaos/modules/reading.ts";
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../../chaos/workload/module_workload.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { startReporters } from "../../oracles/sim/reporters.ts";
 import { venue } from "../../venue/api.ts";

@@ -1,7 +1,7 @@
 /** The reading half of the `Store`: the tables as objects in memory, built after a start and read again after a rollback. */
 
 import type { WordTable } from "../../../../ledger/modules/interface.ts";
-import type { MarketAsset } from "../../../types/markets/markets.ts";
+import type { MarketAsset } from "../../../../types/markets/terms.ts";
 import type { MarginLimits } from "../limits.ts";
 import { NO_CONTRACT_STATE } from "../wire/contract_state.ts";
 import type { CollateralRules } from "./collateral.ts";

@@ -1,6 +1,6 @@
 /** The clearing that the markets call for contract markets (X84). Each call begins by reading again what a rollback has taken back. */
 
-import { MARKET_CODES } from "../../../types/markets/codes.ts";
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { type Clearing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { NEW_POSITION_WORK, OPEN_LOTS_WORK, TAKER_WORK } from "../limits.ts";
 import { POSITIONS_MAX } from "../wire/contracts.ts";

@@ -2,8 +2,8 @@
  *  opens a successor (X274). Later blocks do the work: marks.ts moves the mark, and begin_block.ts closes or moves the positions. */
 
 import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
 import { EXPOSURE_MAX, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
 import { lotFactorOf, planTickChange, shiftExactly } from "../wire/tick_change.ts";

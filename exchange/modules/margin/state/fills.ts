@@ -1,8 +1,8 @@
 /** Whether a trade in a contract market may happen, and its booking with fees (X35, X37, X43, X50, X70, X91, X239). */
 
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import type { Changes } from "../../../../types/revisions.ts";
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { CANCEL, isUnreserved, ORDER_FLAGS, type Trade } from "../../markets/state/service.ts";
 import { ratesAt } from "../wire/fee_tiers.ts";
 import { addCash, changePosition } from "./bookings.ts";

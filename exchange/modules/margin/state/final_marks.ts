@@ -1,6 +1,6 @@
 /** The last move of a settling contract's mark, and the range from which the venue may choose it (X275). */
 
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { type Contract, type NewPrice, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 

@@ -1,6 +1,6 @@
 /** X32: the funding rate from the book, and the sum per lot that it adds to. It runs once a second for each contract, so it uses BigInt. */
 
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { impactPremiumPpmOf } from "../earlier/revision_0.ts";
 import { FUNDING_PERIOD_SECONDS, FUNDING_PPM_MAX, IMPACT_UNITS, INTEREST_CLAMP_PPM, INTEREST_PPM } from "../limits.ts";
 import type { ImpactReading } from "./impact.ts";

@@ -1,8 +1,8 @@
 /** The handlers of the operations: who may send each, and which of them have priority (FE7). */
 
 import { decoded, type Handlers, type Priority, type ValuesOf } from "../../../../ledger/modules/interface.ts";
-import { MARKET_CODES } from "../../../types/markets/codes.ts";
-import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { margin } from "../api.ts";
 import { runTranslated } from "../earlier/operations.ts";

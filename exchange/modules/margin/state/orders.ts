@@ -1,6 +1,6 @@
 /** Which orders a contract market accepts, and the open lots that they add to a position (X35, X50, X70). */
 
-import { MARKET_CODES } from "../../../types/markets/codes.ts";
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { isClosing, ORDER_FLAGS } from "../../markets/state/service.ts";

@@ -1,7 +1,7 @@
 /** The queries: contracts, the health of one account, and the venue's view of risk. Each looks at a bounded number of accounts. */
 
 import type { Handlers } from "../../../../ledger/modules/interface.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import type { margin } from "../api.ts";
 import { ACCOUNT_MODES, CONTRACT_STATUSES } from "../api.ts";
 import { allowanceOf } from "../earlier/allowance.ts";

@@ -3,7 +3,7 @@
 
 import { readInteger, writeInteger } from "../../../../ledger/bank/amounts.ts";
 import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import type { margin } from "../api.ts";
 import type { MarginLimits } from "../limits.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";

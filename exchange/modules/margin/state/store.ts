@@ -3,7 +3,7 @@
 
 import type { ValuesOf, WordTable } from "../../../../ledger/modules/interface.ts";
 import type { Undoable } from "../../../../ledger/tables/undo_log.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import type { MarginLimits } from "../limits.ts";
 import type { ContractState } from "../wire/contract_state.ts";
 import { Cache } from "./cache.ts";

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { catalogOf, findMarket, formatPrice, parseSize } from "../../../../client/catalog.ts";
-import { decodeMarketOperation, encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { decodeMarketOperation, encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { triggerOf } from "../client/terms.ts";
 import { listingOf, termsOf } from "../client/venue.ts";
 import { bandNameOf, readRisk } from "../client/views.ts";

@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { LATEST_REVISION } from "../../../../types/revisions.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { margin } from "../api.ts";
 import { type BlockPlan, Chain, personOf, type Sending } from "../sim/chain.ts";
 import { Run } from "../sim/harm/run.ts";

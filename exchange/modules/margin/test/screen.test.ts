@@ -3,7 +3,7 @@
 import t from "tap";
 import { encodeOperations } from "../../../../client/modules/transactions.ts";
 import { CATALOG } from "../../../../test/client/dashboard/catalog.ts";
-import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { planChange } from "../client/planner.ts";
 import { bracketIdsOf } from "../client/terms.ts";
 import { createBlockClock } from "../panel/screen/block_clock.ts";

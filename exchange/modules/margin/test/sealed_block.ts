@@ -1,8 +1,8 @@
 /** Sealed takers for the margin fixture. */
 
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { encodeContent } from "../../../../types/sealing/envelope.ts";
 import { decodeMarketEvents, type FillEvent } from "../../../types/markets/market_event.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarginFixture, Plan } from "../sim/fixture.ts";
 
 /** Runs a block whose lane has one sealed transaction for each plan, and returns its fills. */

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import t from "tap";
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import { readVectors, vectorPath } from "../../../../test/support/vectors.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { margin } from "../api.ts";
 import { Chain, personOf } from "../sim/chain.ts";
 import { marginOf } from "../sim/tables.ts";

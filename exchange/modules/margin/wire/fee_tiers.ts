@@ -1,8 +1,8 @@
 /** X239: the fee tiers of derivatives, for the chain and its clients. It is pure, and loads no declaration. */
 
 import { formatPercent, parsePercent } from "../../../../types/assets/units.ts";
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import { parseMakerFee } from "../../../types/markets/fee_levels.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { FEE_PPM_MAX, isTierItem } from "./contracts.ts";
 
 export const FEE_TIERS_MAX = 8;

@@ -7,7 +7,7 @@ import { usageFailure } from "../../../../command/failure.ts";
 import type { JsonChoice } from "../../../../command/result.ts";
 import { END_SIGNALS } from "../../../../command/run.ts";
 import { sent } from "../../../../command/sdk/client.ts";
-import type { Side } from "../../../types/markets/markets.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { describeIceberg } from "./text.ts";
 
 export const VISIBLE = {

@@ -6,7 +6,7 @@ import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { answered, baseUrlOf, type NodeChoice, REQUEST_DEADLINE_MS } from "../../../../command/sdk/node_option.ts";
 import { marketsFromJson, marketsSchema } from "../../../../node/config/genesis_file.ts";
 import { marketParametersCodec } from "../../../../types/genesis.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
 import { findMarketsError, MARKETS_GENESIS_HINTS } from "../state/genesis_markets.ts";
 import { HISTORY_COMMANDS } from "./history.ts";

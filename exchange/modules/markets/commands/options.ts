@@ -4,7 +4,7 @@ import { markets } from "../../../../client/index.ts";
 import { usageFailure } from "../../../../command/failure.ts";
 import { duration, type InputOf, integer, NODE, oneOf, SIGNER } from "../../../../command/sdk/command_input.ts";
 import { commandsOf } from "../../../../command/sdk/command_table.ts";
-import type { OrderMode } from "../../../types/markets/market_operation.ts";
+import type { OrderMode } from "../../../../types/markets/market_operation.ts";
 
 export const { read, send, readerOf, signerOf } = commandsOf((client) => client.use(markets));
 

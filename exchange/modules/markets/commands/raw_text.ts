@@ -4,8 +4,8 @@ import { MAY_BE_PUBLIC } from "../../../../client/exposure.ts";
 import type { BookAnswer, Fill, ListedMarket, MarketList, OrderStatus, SubaccountAnswer, TradeResult } from "../../../../client/index.ts";
 import { CommandFailure } from "../../../../command/failure.ts";
 import { describeFailure } from "../../../../command/sdk/node_option.ts";
+import { MARKET_CODE_DESCRIPTIONS } from "../../../../types/markets/codes.ts";
 import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../../../types/transactions/result_codes.ts";
-import { MARKET_CODE_DESCRIPTIONS } from "../../../types/markets/codes.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 
 /** Explains the minimum order value. */

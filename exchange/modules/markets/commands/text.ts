@@ -4,10 +4,10 @@ import { type Catalog, findMarket, findTradedAsset, formatPrice, type MarketInfo
 import type { Fill, IcebergProgress, OrderPreview, OrderResult, SubaccountAnswer } from "../../../../client/index.ts";
 import { formatTable } from "../../../../command/result.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import type { MarketState, Side } from "../../../../types/markets/terms.ts";
 import * as views from "../../../client/markets/views.ts";
 import { totalHoldingsOf } from "../../../client/shards/holdings.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";
-import type { MarketState, Side } from "../../../types/markets/markets.ts";
 
 export const STATE_WORDS: Readonly<Record<MarketState, string>> = { open: "open", noTakers: "post-only", cancelsOnly: "cancel-only" };
 export const NO_MARKETS =

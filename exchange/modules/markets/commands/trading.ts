@@ -19,9 +19,10 @@ import { amountFieldsOf } from "../../../../command/sdk/amount_fields.ts";
 import { type CommonInput, type InputOf, NODE, oneOf, required } from "../../../../command/sdk/command_input.ts";
 import { command } from "../../../../command/sdk/command_table.ts";
 import type { CommandTable, Ending } from "../../../../command/sdk/commands.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { ORDER_MODES } from "../../../client/markets/orders.ts";
 import { asUsage, marketNumberOf, numberOf, print, readCatalog } from "../../../command/sdk/trading.ts";
-import { ALL_MARKETS, type Side } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "./iceberg.ts";
 import {

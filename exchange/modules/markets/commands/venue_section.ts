@@ -3,9 +3,9 @@
 import { formatPercent, formatSteps, formatUnits, InputError, parseSteps, type Step, trimZeros } from "../../../../types/assets/units.ts";
 import { FEE_LEVELS_MAX, marketParametersCodec } from "../../../../types/genesis.ts";
 import { GENESIS_ASSETS_MAX } from "../../../../types/limits.ts";
+import { DEFAULT_MARKET_FIGURES, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "../../../../types/markets/parameters.ts";
 import { FEE_LEVELS_RULE, highFeeWarningOf } from "../../../types/markets/fee_levels.ts";
 import { grainOf, type ListingRequest, type NamedAsset, planListings, quoteAdmissionOf } from "../../../types/markets/listing.ts";
-import { DEFAULT_MARKET_FIGURES, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "../../../types/markets/markets.ts";
 import { decimalsFor, stepFor } from "../../../types/markets/price_steps.ts";
 import * as field from "../../../venue_file/fields.ts";
 import { at, refuse } from "../../../venue_file/mistakes.ts";

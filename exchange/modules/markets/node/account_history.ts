@@ -2,10 +2,11 @@
 
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
 import { Height } from "../../../../types/ids.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import type { ResponseOf } from "../../../../types/rpc/route.ts";
 import type { EventPosition } from "../../../../types/rpc/values.ts";
 import { type orderHistoryRoute, originOfOrderId, type tradeHistoryRoute } from "../../../types/markets/history_routes.ts";
-import { SENT_ORDER_ID_FIRST, type Side } from "../../../types/markets/markets.ts";
+import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { type AccountIndex, type AccountName, keyOfEnds, keyOfFills } from "./account_index.ts";
 import { type StreamedEvent, streamedEvents } from "./event_json.ts";
 import type { MarketBlock, MarketEvents } from "./event_store.ts";

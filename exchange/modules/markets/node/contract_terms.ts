@@ -1,7 +1,7 @@
 /** What `/v1/markets` says of a contract. The module that clears it tells that through its query `contracts`, if it has one. */
 
 import type { NodeCore } from "../../../../node/rpc/core.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { SeriesTerms } from "../../../types/markets/series_symbols.ts";
 import { options } from "../../options/api.ts";
 import type { CurrentMarkets } from "./service.ts";

@@ -3,8 +3,9 @@
 
 import type { ExecutableBlock } from "../../../../types/application.ts";
 import { Height, type TimestampMs } from "../../../../types/ids.ts";
+import type { BookLevel } from "../../../../types/markets/terms.ts";
 import type { Infer } from "../../../../types/schema/index.ts";
-import type { BookLevel, MarketsReader } from "../../../types/markets/markets.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
 import type { depthEvent } from "../../../types/markets/routes.ts";
 
 export interface DepthLimits {

@@ -1,6 +1,7 @@
 /** Market events in the JSON form of responses and streams, which names subaccounts by owner and number, and quotes by their layer. */
 
 import type { AccountId } from "../../../../types/ids.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { Infer } from "../../../../types/schema/index.ts";
 import {
   decodeMarketEvents,
@@ -10,7 +11,7 @@ import {
   MARKET_EVENT_TYPES,
   type MarketEvent,
 } from "../../../types/markets/market_event.ts";
-import { quoteOfOrderId, type SubaccountId } from "../../../types/markets/markets.ts";
+import { quoteOfOrderId } from "../../../types/markets/markets.ts";
 import type { fill, marketEvent } from "../../../types/markets/routes.ts";
 import type { PlacedEvent } from "./event_scan.ts";
 import type { MarketBlock } from "./event_store.ts";

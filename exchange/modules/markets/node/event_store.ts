@@ -5,7 +5,7 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { AppendedBlock } from "../../../../storage/indexes/chain_database.ts";
 import { openReceiptDatabase, ReceiptFile, type RecordedBlock } from "../../../../storage/indexes/receipt_file.ts";
 import { type AccountId, type ChainId, type Height, TimestampMs } from "../../../../types/ids.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { placesIn } from "./event_scan.ts";
 
 export type MarketBlock = RecordedBlock;

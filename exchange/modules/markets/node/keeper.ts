@@ -12,7 +12,7 @@ import { HISTORY_LIMITS } from "../../../../storage/limits.ts";
 import type { BlockEvents, ExecutableBlock } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { ChainId, Height } from "../../../../types/ids.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { type AccountHistory, createAccountHistory } from "./account_history.ts";
 import { type AccountIndex, startAccountIndex } from "./account_index.ts";
 import { namesIn } from "./event_scan.ts";

@@ -1,8 +1,8 @@
 /** Derives the status of an order from its events. */
 
 import type { Height } from "../../../../types/ids.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import type { StreamedEvent } from "./event_json.ts";
 import type { OrderName } from "./order_index.ts";
 

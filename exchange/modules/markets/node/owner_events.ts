@@ -5,9 +5,10 @@ import type { OrderEventSource } from "../../../../node/modules/interface.ts";
 import type { OrderEvents } from "../../../../node/orders/interface.ts";
 import { fromHex } from "../../../../types/bytes.ts";
 import { type AccountId, Height, type TimestampMs } from "../../../../types/ids.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { PARTY } from "../../../../types/rpc/order_link.ts";
 import { EVENT, MARKET_EVENT_BYTES, MARKET_EVENT_TYPES } from "../../../types/markets/market_event.ts";
-import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { slotsIn } from "./event_scan.ts";
 import type { MarketsKeeper } from "./keeper.ts";
 

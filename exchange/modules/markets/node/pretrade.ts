@@ -1,10 +1,10 @@
 /** CL47: serves the one read before an order. It builds no proof and asks no other thread, since every order waits for it. */
 
 import type { NodeCore } from "../../../../node/rpc/core.ts";
+import { HUB } from "../../../../types/markets/root_limits.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { InputOf } from "../../../../types/rpc/route.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { pretradeRoute } from "../../../types/markets/pretrade_route.ts";
-import { HUB } from "../../../types/shards/limits.ts";
 import { auctionMarkOf, orderWorkOf } from "./contract_terms.ts";
 import type { CurrentMarkets } from "./service.ts";
 

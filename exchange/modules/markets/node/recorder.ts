@@ -6,7 +6,8 @@ import { noteEntry, noteResumption } from "../../../../node/history/receipts/ent
 import { type Recording, startRecording } from "../../../../node/history/recording.ts";
 import type { ExecutionResult } from "../../../../types/application.ts";
 import type { Height } from "../../../../types/ids.ts";
-import type { MarketsReader, SubaccountId } from "../../../types/markets/markets.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { eventsOfType, slotsIn } from "./event_scan.ts";
 import type { BlockTrades, MarketBlock, MarketEvents, SlotName, WrittenBlock } from "./event_store.ts";
 

@@ -5,6 +5,7 @@ import type { ModuleView } from "../../../../node/modules/interface.ts";
 import { absent, failureResponse, notFound } from "../../../../node/rpc/http/errors.ts";
 import { type HandlerResult, type ServedRoute, serve } from "../../../../node/rpc/http/serve.ts";
 import { Height } from "../../../../types/ids.ts";
+import { HUB } from "../../../../types/markets/root_limits.ts";
 import type { InputOf, Route } from "../../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../../types/rpc/values.ts";
 import { subaccountProofCodec } from "../../../types/markets/market_proof.ts";
@@ -21,7 +22,6 @@ import {
   subaccountRoute,
   tickerRoute,
 } from "../../../types/markets/routes.ts";
-import { HUB } from "../../../types/shards/limits.ts";
 import { candlesOf } from "./candles.ts";
 import { auctionMarkOf, contractTermsOf, seriesTermsOf } from "./contract_terms.ts";
 import { fillJson } from "./event_json.ts";

@@ -11,9 +11,10 @@ import type { CertifiedState, ModuleService, ServiceContext } from "../../../../
 import { asciiBytes, concatBytes, toHex } from "../../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../../types/genesis.ts";
 import type { AccountId, ChainId } from "../../../../types/ids.ts";
+import type { MarketsPlan } from "../../../../types/markets/markets_plan.ts";
+import type { MarketParameters } from "../../../../types/markets/parameters.ts";
 import type { FastChoice } from "../../../../types/rpc/values.ts";
-import type { MarketParameters, MarketsReader } from "../../../types/markets/markets.ts";
-import type { MarketsPlan } from "../../../types/markets/markets_plan.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { markets as api } from "../api.ts";
 import type { FrozenMarkets } from "../state/frozen_markets.ts";
 import { hashMarketParameters } from "../state/genesis_markets.ts";

@@ -6,8 +6,8 @@ import type { Verdict } from "../../../../client/dashboard/proof/questions.ts";
 import type { Node, Tasks } from "../../../../client/dashboard/proof/worker.ts";
 import { type Answer, nodeLacks } from "../../../../client/http.ts";
 import type { Rpc } from "../../../../client/rpc.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { type ProvenEvent, type ProvenMarket, verifyHoldings, verifyMarketEvent, verifySlot } from "../../../client/market_proof.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { FillQuestion, HoldingsQuestion } from "./tasks.ts";
 
 export const tasks: Tasks = {

@@ -3,7 +3,7 @@
  *  MC3 No book is crossed outside an auction, and no balance is negative. */
 
 import type { LedgerModel } from "../../../../chaos/workload/ledger_model.ts";
-import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/parameters.ts";
 import type { MarketsModel } from "./model.ts";
 import { assetPaid } from "./model_funds.ts";
 import { greatest, isInAuction } from "./model_prices.ts";

@@ -8,10 +8,10 @@ import { LEDGER_LIMITS } from "../../../../ledger/limits.ts";
 import { asciiBytes, toHex } from "../../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, TimestampMs } from "../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
+import type { MarketParameters } from "../../../../types/markets/parameters.ts";
 import { planOperations, planSigningBytes } from "../../../../types/modules/upgrade_plan.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
-import type { MarketParameters } from "../../../types/markets/markets.ts";
 import { MARKET_LIMITS } from "../limits.ts";
 
 const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));

@@ -5,7 +5,7 @@ import type { SimulatedModule } from "../../../../chaos/module_sim.ts";
 import { revisionOfTurn } from "../../../../chaos/scenario/revision_turns.ts";
 import { createStream, type Stream } from "../../../../chaos/trace/streams.ts";
 import { withRevision } from "../../../../crypto/planned_revision.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import {
   ASSETS,
   beginningOfTrade,

@@ -7,8 +7,8 @@ import { createStream } from "../../../../chaos/trace/streams.ts";
 import { type Actor, actorOf, type Ed25519Keys, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../../chaos/workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../../../../chaos/workload/module_workload.ts";
 import { compose } from "../../../../chaos/workload/sending.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_KINDS, type Operation } from "../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { marketsSectionOf } from "./compared_chain.ts";
 
 /** Above the numbers of the declared modules' senders. */

@@ -1,7 +1,7 @@
 /** X71 in the model: a market's step while it is in auction. The band plays no part, because all orders of a spot market lie within it
  *  (X82). Shares no code with `state/`. */
 
-import type { Side } from "../../../types/markets/markets.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { greatest, least, PRICE_HIGHEST } from "./model_prices.ts";
 import type { ModelOrder } from "./model_records.ts";
 import { allows, type ModelStep, sizeOf } from "./model_step.ts";

@@ -1,6 +1,6 @@
 /** Continuous trading of version 2 in the model (X73, X74, X77, X79, X80). Shares no code with `state/`. */
 
-import type { Side } from "../../../types/markets/markets.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { mayMeet, pairAtMidpoint, slidPrice, tradeWithBook, whyCancelled, whyNotAll } from "./model_matching.ts";
 import { least } from "./model_prices.ts";
 import type { ModelOrder } from "./model_records.ts";

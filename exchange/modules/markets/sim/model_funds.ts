@@ -1,7 +1,7 @@
 /** Holdings, reserves and trading fees in the model: rules X1 to X4 and X27 in BigInt. Shares no code with `state/`. */
 
 import { assert } from "../../../../types/assert.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import type { ModelHolding, ModelMarket, ModelMarketAsset, ModelOrder, ModelSubaccount } from "./model_records.ts";
 import type { ModelRows, ModelSlots } from "./model_rows.ts";
 

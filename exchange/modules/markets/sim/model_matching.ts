@@ -1,7 +1,7 @@
 /** A market's step of version 1 in the model (X22 to X26), and the parts of it that version 2 keeps. Shares no code with `state/`. */
 
+import type { Side } from "../../../../types/markets/terms.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import { PRICE_HIGHEST } from "./model_prices.ts";
 import type { ModelOrder } from "./model_records.ts";
 import { allows, type ModelStep, otherSide } from "./model_step.ts";

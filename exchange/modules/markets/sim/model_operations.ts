@@ -2,10 +2,12 @@
  *  only result codes with `state/`. */
 
 import type { ModelRow } from "../../../../chaos/modules/model_deposits.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/parameters.ts";
+import { MARKET_STATES, type MarketState } from "../../../../types/markets/terms.ts";
 import { OPERATION_CODES as OP } from "../../../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type Operation, STORAGE_DEPOSIT_ACCOUNT } from "../../../../types/transactions/transaction.ts";
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
-import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { MarketsModel } from "./model.ts";
 import { type ModelFields, readFields } from "./model_fields.ts";
 import { ModelOrderOperations } from "./model_orders.ts";

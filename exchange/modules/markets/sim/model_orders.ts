@@ -1,8 +1,9 @@
 /** Placing, cancelling and quoting in the model, and the dead man's switch (X14 to X18, X73, X75). The sender acts for its own subaccounts or as
  *  an agent (X10). */
 
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
-import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId, type Side } from "../../../types/markets/markets.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
+import { ALL_MARKETS, ORDER_ID_MAX, quoteOrderId } from "../../../types/markets/markets.ts";
 import type { ModelFields } from "./model_fields.ts";
 import { assetPaid } from "./model_funds.ts";
 import { isAllOrders } from "./model_mass_cancels.ts";

@@ -1,6 +1,6 @@
 /** The reference price and the band of version 2 in the model (X54, X73, X77, X82). Shares no code with `state/`. */
 
-import type { Side } from "../../../types/markets/markets.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import type { ModelMarket, ModelMinutes, ModelOrder } from "./model_records.ts";
 
 /** The best prices before the block; 0: none. */

@@ -1,6 +1,6 @@
 /** The rows of the markets' model. Shares no code with `state/`. */
 
-import type { AgentRights, MarketState, Side } from "../../../types/markets/markets.ts";
+import type { AgentRights, MarketState, Side } from "../../../../types/markets/terms.ts";
 
 /** Limits that are the same on all validators. */
 export interface ModelMarketLimits {

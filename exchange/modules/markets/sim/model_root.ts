@@ -6,7 +6,7 @@ import { type Field, layOut, leaf, record } from "../../../../chaos/workload/led
 import { sha256 } from "../../../../crypto/hashes.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../../types/genesis.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelHolding, ModelMarket, ModelOrder, ModelQuoteNumber, ModelSubaccount } from "./model_records.ts";
 import type { ModelSlots } from "./model_rows.ts";

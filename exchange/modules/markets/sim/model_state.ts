@@ -1,9 +1,10 @@
 /** The tables of the markets' model, and the changes that operations and matching share. Shares no code with `state/`. */
 
 import { assert } from "../../../../types/assert.ts";
+import type { MarketParameters } from "../../../../types/markets/parameters.ts";
 import { changesOf } from "../../../../types/revisions.ts";
 import type { GoneReason, MarketEvent } from "../../../types/markets/market_event.ts";
-import { ALL_MARKETS, type MarketParameters } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { ModelFunds } from "./model_funds.ts";
 import { type BestPrices, type Prices, pricesOf } from "./model_prices.ts";
 import type {

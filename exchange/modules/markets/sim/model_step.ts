@@ -1,8 +1,8 @@
 /** One market's step in the model, after a block's transactions: its book by full scans, and what it means to rest, trade and end.
  *  model_matching.ts, model_continuous.ts and model_auction.ts decide who does. Shares no code with `state/`. */
 
+import type { Side } from "../../../../types/markets/terms.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import { feeOf } from "./model_funds.ts";
 import { least, type Prices, withTrade } from "./model_prices.ts";
 import type { ModelMarket, ModelOrder } from "./model_records.ts";

@@ -1,7 +1,7 @@
 /** The base for validating market operations in the model. It collects all conditions that fail. */
 
 import type { ModelContext } from "../../../../chaos/workload/module_model.ts";
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelFields } from "./model_fields.ts";
 import type { ModelMarket, ModelSubaccount } from "./model_records.ts";

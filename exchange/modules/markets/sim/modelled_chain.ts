@@ -5,11 +5,11 @@ import type { ModelReceipt } from "../../../../chaos/workload/ledger_model_recor
 import { verifyEd25519 } from "../../../../crypto/ed25519_noble.ts";
 import type { ExecutionResult, TransactionReceipt } from "../../../../types/application.ts";
 import { bytesEqual, concatBytes } from "../../../../types/bytes.ts";
+import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { createCodeNames } from "../../../../types/transactions/result_codes.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { decodeMarketEvents, encodeMarketEvent, type MarketEvent } from "../../../types/markets/market_event.ts";
-import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import { markets } from "../api.ts";
 import { findMarketsError } from "./checks.ts";
 import { PROPOSER } from "./compared_chain.ts";

@@ -2,18 +2,11 @@
 
 import type { Stream } from "../../../../chaos/trace/streams.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../../../../types/markets/market_operation.ts";
+import { type AgentRights, MARKET_STATES, type MarketState, type Side } from "../../../../types/markets/terms.ts";
 import type { Changes } from "../../../../types/revisions.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../../../types/markets/market_operation.ts";
-import {
-  type AgentRights,
-  ALL_MARKETS,
-  MARKET_STATES,
-  type MarketState,
-  ORDER_ID_MAX,
-  QUOTE_LAYERS,
-  type Side,
-} from "../../../types/markets/markets.ts";
+import { ALL_MARKETS, ORDER_ID_MAX, QUOTE_LAYERS } from "../../../types/markets/markets.ts";
 
 /** What traders see before they act: the model's state, or their memory of what they sent. */
 export interface MarketsView {

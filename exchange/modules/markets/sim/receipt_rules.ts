@@ -3,9 +3,9 @@
 import type { ReceiptBank, ReceiptRules, Transfer } from "../../../../chaos/workload/module_model.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { Genesis } from "../../../../types/genesis.ts";
+import { decodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/parameters.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../../types/transactions/transaction.ts";
-import { decodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
-import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 
 export function createReceiptRules({ markets, parameters }: Genesis, bank: ReceiptBank): ReceiptRules | undefined {
   if (markets === undefined) return undefined;

@@ -3,7 +3,7 @@
 import { type Script, type ScriptContext, send } from "../../../../chaos/combined/script.ts";
 import type { LegacyOperations } from "../../../../chaos/modules/declared.ts";
 import { FEE_ASSET } from "../../../../chaos/workload/genesis.ts";
-import * as operations from "../../../types/markets/market_operation.ts";
+import * as operations from "../../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 
 export const legacyOperations: LegacyOperations = {

@@ -11,11 +11,12 @@ import { OPERATION, PAYLOAD } from "../../../../ledger/transactions/transaction_
 import type { TransactionReader } from "../../../../ledger/transactions/transaction_reader.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { ChainParameters } from "../../../../types/genesis.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
+import { AGENT_RIGHTS, ORDER_LIMIT_OPTION } from "../../../../types/markets/market_operation.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/parameters.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../../types/transactions/transaction.ts";
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
-import { AGENT_RIGHTS, ORDER_LIMIT_OPTION } from "../../../types/markets/market_operation.ts";
-import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { GRAINS_MAX } from "../limits.ts";
 import { writeGrains } from "./integers.ts";
 import type { MarketBlockContext } from "./market_block.ts";

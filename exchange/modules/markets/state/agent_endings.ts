@@ -8,7 +8,7 @@ import { recordOffset } from "../../../../ledger/tables/record_table.ts";
 import type { Undoable, UndoLog } from "../../../../ledger/tables/undo_log.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
+import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
 import { type AgentIndex, ownerOf } from "./agent_index.ts";
 import { AGENT, SUBACCOUNT } from "./market_layout.ts";
 

@@ -1,9 +1,9 @@
 /** X71: the step of a market that trades in auctions. New orders only rest, so its book may be crossed. When the auction is due, all that
  *  can trade does so at one price. */
 
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { findAuctionPrice } from "./auction_price.ts";
 import { auctionWorkOf } from "./auction_work.ts";
 import { sortInOrderOfEntry } from "./entry_order.ts";

@@ -1,6 +1,6 @@
 /** X141: the work of finding an auction's price, as far as the state tells beforehand. X252: due auctions go first. */
 
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { ACCOUNT_WEIGHT_MAX, AUCTION_ORDER_WORK } from "../limits.ts";
 import { MARKET } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";

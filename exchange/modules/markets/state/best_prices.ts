@@ -1,6 +1,6 @@
 /** X84: the best prices that a clearing's orders may meet in this block. Reads only. */
 
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { ORDER, STATUS } from "./market_layout.ts";
 import type { OrderBook } from "./order_book.ts";
 import type { OrderStore } from "./order_store.ts";

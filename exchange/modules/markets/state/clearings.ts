@@ -3,8 +3,8 @@
 import type { Callee, DeclaredModules } from "../../../../ledger/modules/callbacks.ts";
 import type { RecordStore } from "../../../../ledger/tables/record_store.ts";
 import { assert } from "../../../../types/assert.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { MARKET, SUBACCOUNT } from "./market_layout.ts";
 import type { BestPrice, Clearing } from "./service.ts";
 

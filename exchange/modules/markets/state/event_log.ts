@@ -3,8 +3,8 @@
 import { copyWords, writeInteger } from "../../../../ledger/bank/amounts.ts";
 import type { RecordTable } from "../../../../ledger/tables/record_table.ts";
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { EVENT, EVENT_TAKERS, MARKET_EVENT_TYPES } from "../../../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 
 /** One trade. Orders are given by their slots, and fees in scaled base units. */

@@ -1,7 +1,7 @@
 /** Fee tiers by a subaccount's recent trading volume (X27). */
 
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import { highestFeeOf } from "../../../types/markets/fee_levels.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 
 export const FEE_PERIOD_MS = 30 * 24 * 3_600 * 1_000;

@@ -1,7 +1,7 @@
 /** X111: the order with which a module sells collateral in a spot market. */
 
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { MARKET, ORDER, STATUS } from "./market_layout.ts";

@@ -9,6 +9,7 @@ import { ZERO_ROOTS } from "../../../../ledger/tables/pair_hasher.ts";
 import { idWords } from "../../../../ledger/tables/record_layout.ts";
 import type { FrozenTable } from "../../../../ledger/tables/record_table.ts";
 import { Height } from "../../../../types/ids.ts";
+import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { WholeTable } from "../../../../types/modules/table_proof.ts";
 import {
   HOLDINGS_DEPTH,
@@ -20,7 +21,6 @@ import {
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
 } from "../../../types/markets/market_proof.ts";
-import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { HOLDING, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 

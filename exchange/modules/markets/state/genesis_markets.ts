@@ -4,9 +4,9 @@ import { sha256 } from "../../../../crypto/hashes.ts";
 import { ASSET_DECIMALS_MAX } from "../../../../ledger/limits.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { type Genesis, marketParametersCodec } from "../../../../types/genesis.ts";
+import type { MarketParameters } from "../../../../types/markets/parameters.ts";
 import { areFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { unitMaxOf } from "../../../types/markets/listing.ts";
-import type { MarketParameters } from "../../../types/markets/markets.ts";
 import { GRAINS_MAX } from "../limits.ts";
 import { PPM } from "./integers.ts";
 

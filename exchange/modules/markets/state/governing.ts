@@ -1,8 +1,8 @@
 /** What only the governor changes in the markets: the fee account (X330), the spot fees (X332), and a spot market's tick (X333). */
 
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { unitMaxOf } from "../../../types/markets/listing.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { GRAINS_MAX } from "../limits.ts";
 import { MARKET, MARKET_ASSET, MARKETS_META, MIRRORED_WORDS, SUBACCOUNT } from "./market_layout.ts";
 import { setMarketState } from "./market_mode.ts";

@@ -1,7 +1,7 @@
 /** What the markets offer to their governor, the venue module (X64). */
 
 import type { AccountId } from "../../../../types/ids.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 
 /** Only the governor may make the changes. One that is refused has changed nothing. */
 export interface Governing {

@@ -1,7 +1,7 @@
 /** X254: after a halt of the chain, the owners of spot orders get time to cancel them. X500: so does whoever has a deadline. */
 
 import { readInteger, writeInteger } from "../../../../ledger/bank/amounts.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { HALT_GRACE_MS, HALT_MS } from "../limits.ts";
 import { MARKET, MARKETS_META } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";

@@ -12,8 +12,9 @@ import { OPERATION, PAYLOAD } from "../../../../ledger/transactions/transaction_
 import { TransactionReader } from "../../../../ledger/transactions/transaction_reader.ts";
 import { assert } from "../../../../types/assert.ts";
 import { type Genesis, marketParametersCodec } from "../../../../types/genesis.ts";
-import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
-import { MARKETS_ACCOUNT, type MarketParameters, type MarketsReader } from "../../../types/markets/markets.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
+import { MARKETS_ACCOUNT, type MarketParameters } from "../../../../types/markets/parameters.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { markets as api } from "../api.ts";
 import { upgradeToVersion2 } from "../earlier/upgrade.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";

@@ -6,7 +6,7 @@ import { readInteger } from "../../../../ledger/bank/amounts.ts";
 import { RECORD_WORDS } from "../../../../ledger/tables/record_layout.ts";
 import { BEFORE_WORDS, type RecordTable, recordOffset } from "../../../../ledger/tables/record_table.ts";
 import { assert } from "../../../../types/assert.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { GRAINS_MAX } from "../limits.ts";
 import { HOLDING, MARKET_ASSET, ORDER, STATUS } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";

@@ -179,7 +179,7 @@ export const MARKETS_META = {
   lastDayMs: 28,
 } as const;
 
-/** Words of an operation beyond those that all kinds share (ledger/transactions/transaction_bytes.ts), as exchange/types/markets/market_operation.ts lays them out in bytes. */
+/** Words of an operation beyond those that all kinds share (ledger/transactions/transaction_bytes.ts), as types/markets/market_operation.ts lays them out in bytes. */
 export const FIELD = {
   subject: 1,
   options: 2,

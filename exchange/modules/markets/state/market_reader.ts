@@ -2,9 +2,8 @@
 
 import { idText, idWords } from "../../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
-import { AGENT_RIGHTS, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { AGENT_RIGHTS, ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import {
-  type Agent,
   type AgentRights,
   type Book,
   type BookLevel,
@@ -12,14 +11,11 @@ import {
   MARKET_STATES,
   type Market,
   type MarketAsset,
-  type MarketConditions,
   type MarketState,
-  type MarketsReader,
-  type OpenOrder,
-  type OrderFlags,
   type Subaccount,
   type SubaccountId,
-} from "../../../types/markets/markets.ts";
+} from "../../../../types/markets/terms.ts";
+import type { Agent, MarketConditions, MarketsReader, OpenOrder, OrderFlags } from "../../../types/markets/markets.ts";
 import { deadlineOf, heightIn, timeIn } from "./dead_mans_switch.ts";
 import { AGENT, HOLDING, MARKET, MARKET_ASSET, ORDER, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";

@@ -4,8 +4,8 @@
 import { readInteger, writeInteger } from "../../../../ledger/bank/amounts.ts";
 import { NodeList } from "../../../../ledger/tables/hash_batch.ts";
 import { assert } from "../../../../types/assert.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { MarketAuction } from "./auction.ts";
 import type { EventLog } from "./event_log.ts";
 import { checkStep } from "./market_checks.ts";

@@ -10,8 +10,9 @@ import { type RecordTable, recordOffset } from "../../../../ledger/tables/record
 import type { TableSize } from "../../../../ledger/tables/table_sizes.ts";
 import type { UndoLog } from "../../../../ledger/tables/undo_log.ts";
 import { type BlockShare, UNBOUNDED_BLOCK } from "../../../../ledger/work/interface.ts";
+import type { MarketParameters } from "../../../../types/markets/parameters.ts";
 import { type Changes, changesOf } from "../../../../types/revisions.ts";
-import { isCancellableId, type MarketHalt, type MarketParameters, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
+import { isCancellableId, type MarketHalt, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { LISTENER_WORK, MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { AgentEndings } from "./agent_endings.ts";
 import { AgentIndex } from "./agent_index.ts";

@@ -4,9 +4,9 @@
 import type { RecordStore } from "../../../../ledger/tables/record_store.ts";
 import type { Undoable, UndoLog } from "../../../../ledger/tables/undo_log.ts";
 import type { BlockShare, LegacyWork } from "../../../../ledger/work/interface.ts";
+import { CANCEL_SIDES, ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import type { Changes } from "../../../../types/revisions.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { type MarketLimits, ORDER_END_WORK, SCAN_WORK } from "../limits.ts";
 import { ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";

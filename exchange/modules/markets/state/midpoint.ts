@@ -1,7 +1,7 @@
 /** X24, X80: the price at which the sealed takers of a block trade with each other, and which of them do. Reads only. */
 
 import type { NodeList } from "../../../../ledger/tables/hash_batch.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { lotsBetterThan } from "../earlier/midpoint.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import type { OrderBook } from "./order_book.ts";

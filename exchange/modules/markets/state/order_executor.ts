@@ -5,11 +5,12 @@
 import { readInteger } from "../../../../ledger/bank/amounts.ts";
 import type { UndoLog } from "../../../../ledger/tables/undo_log.ts";
 import type { TransactionReader } from "../../../../ledger/transactions/transaction_reader.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
+import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import { ALL_MARKETS, MARKET_STATES, ORDER_ID_MAX, QUOTE_LAYERS } from "../../../types/markets/markets.ts";
+import { ALL_MARKETS, ORDER_ID_MAX, QUOTE_LAYERS } from "../../../types/markets/markets.ts";
 import { ScanBudget } from "../earlier/scan_budget.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { CANCEL_TIME_END, deadlineAt, deadlineOf, isSwitchDue } from "./dead_mans_switch.ts";

@@ -4,7 +4,7 @@
 import { writeInteger } from "../../../../ledger/bank/amounts.ts";
 import { RecordStore, type StoreOptions } from "../../../../ledger/tables/record_store.ts";
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { MARKET_DEPTHS } from "../limits.ts";
 import type { Clearings } from "./clearings.ts";
 import type { FeeSchedule } from "./fee_schedule.ts";

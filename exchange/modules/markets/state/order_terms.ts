@@ -2,9 +2,9 @@
  *  subaccount. They are loaded once for the operations of a transaction that share a market and a subaccount. */
 
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { GRAINS_MAX, WAITING_ORDERS_MAX } from "../limits.ts";
 import { deadlineTimeAt } from "./grace.ts";
 import { MARKET, MARKET_ASSET, ORDER, ORDER_FLAG_QUOTE, SUBACCOUNT } from "./market_layout.ts";

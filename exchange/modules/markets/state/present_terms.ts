@@ -3,7 +3,7 @@
 import { idText } from "../../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import type { FeeLevel, MarketParameters } from "../../../types/markets/markets.ts";
+import type { FeeLevel, MarketParameters } from "../../../../types/markets/parameters.ts";
 import { FEE_TIER, FEE_TIERS_KEY, MARKETS_META, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 

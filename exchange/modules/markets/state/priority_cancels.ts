@@ -2,9 +2,9 @@
 
 import { readInteger } from "../../../../ledger/bank/amounts.ts";
 import type { TransactionReader } from "../../../../ledger/transactions/transaction_reader.ts";
+import { AGENT_RIGHTS, CANCEL_SIDES, MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
 import type { Priority } from "../../../../types/transactions/priority.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
-import { AGENT_RIGHTS, CANCEL_SIDES, MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
 import { FIELD, ORDER } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";

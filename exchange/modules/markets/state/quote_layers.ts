@@ -1,9 +1,9 @@
 /** X17, X75: replaces the bid and the ask of a quote layer, once the operation, the market and the rights have been checked. */
 
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { quoteOrderId } from "../../../types/markets/markets.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 import { ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";

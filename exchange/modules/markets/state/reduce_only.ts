@@ -1,7 +1,7 @@
 /** Ends the reduce-only orders of a position that has closed (X260). Each has paid for its removal when it was accepted. */
 
+import { CANCEL_SIDES } from "../../../../types/markets/market_operation.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { CANCEL_SIDES } from "../../../types/markets/market_operation.ts";
 import { ORDER_END_WORK, SCAN_WORK } from "../limits.ts";
 import { ORDER } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";

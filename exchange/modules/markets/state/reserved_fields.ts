@@ -1,6 +1,6 @@
 /** X19: the fields that each kind of operation uses. Any other bit must be zero, so that a later version can give it a meaning. */
 
-import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
 import { USAGES_IN_VERSION_1, USAGES_WITHOUT_REDUCTIONS } from "../earlier/reserved_fields.ts";
 import { FIELD } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";

@@ -2,9 +2,9 @@
  *  The shard checks the rest. */
 
 import { readInteger } from "../../../../ledger/bank/amounts.ts";
+import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
+import { AGENT_RIGHTS, MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
-import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
-import { AGENT_RIGHTS, MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
 import { FIELD } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderExecutor } from "./order_executor.ts";

@@ -4,7 +4,7 @@ import type { DepositTable } from "../../../../ledger/bank/row_deposits.ts";
 import { LEDGER_LIMITS } from "../../../../ledger/limits.ts";
 import type { KernelState } from "../../../../ledger/modules/kernel_state.ts";
 import { type CostFigures, type FixedTable, stakeOf } from "../../../../ledger/tables/table_costs.ts";
-import { markets } from "../../../types/markets/declaration.ts";
+import { markets } from "../../../../types/markets/declaration.ts";
 import type { MarketLimits } from "../limits.ts";
 import type { MarketsState } from "./markets_state.ts";
 

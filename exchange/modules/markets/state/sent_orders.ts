@@ -1,8 +1,8 @@
 /** X84, X236: the records of the orders that a clearing sends while its market is matched. */
 
 import { assert } from "../../../../types/assert.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { GRAINS_MAX } from "../limits.ts";
 import { deadlineOf, isSwitchDue } from "./dead_mans_switch.ts";

@@ -2,8 +2,10 @@
  *  A subaccount is named by its slot. Prices are ticks, sizes lots, and money scaled base units. Flags are those of `ORDER_FLAGS`. */
 
 import type { AccountId } from "../../../../types/ids.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import type { Market, MarketAsset, MarketParameters, Sharding, SubaccountId } from "../../../types/markets/markets.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import type { MarketParameters } from "../../../../types/markets/parameters.ts";
+import type { Market, MarketAsset, SubaccountId } from "../../../../types/markets/terms.ts";
+import type { Sharding } from "../../../types/markets/markets.ts";
 import type { Governing } from "./governor_service.ts";
 import type { Guarding } from "./listener_service.ts";
 import type { MarginTerms } from "./margin_terms_service.ts";

@@ -2,9 +2,9 @@
  *  takers cross at the midpoint, and the remaining takers trade against the book. */
 
 import type { NodeList } from "../../../../ledger/tables/hash_batch.ts";
+import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { bandEdgeInVersion1 } from "../earlier/band.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { interruptExposure } from "./exposure.ts";

@@ -4,8 +4,9 @@ import t from "tap";
 import { ALICE, BOB, CAROL, FEE_ASSET, testGenesis } from "../../../../test/ledger/ledger_fixture.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { ZERO_HASH } from "../../../../types/ids.ts";
-import type { MarketOperation } from "../../../types/markets/market_operation.ts";
-import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/parameters.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import {
   CASH,
   COIN,

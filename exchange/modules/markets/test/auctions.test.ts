@@ -3,8 +3,8 @@
 import fc from "fast-check";
 import t from "tap";
 import { ALICE, BOB, CAROL } from "../../../../test/ledger/ledger_fixture.ts";
+import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { MarketEvent } from "../../../types/markets/market_event.ts";
-import type { MarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketLimits } from "../limits.ts";
 import { HoldingStore } from "../state/holding_store.ts";
 import { OrderBook } from "../state/order_book.ts";

@@ -3,8 +3,8 @@
 import t from "tap";
 import { ALICE, account, BOB, CAROL, FEE_ASSET, ISSUER, operation } from "../../../../test/ledger/ledger_fixture.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../../types/markets/codes.ts";
-import type { MarketOperation } from "../../../types/markets/market_operation.ts";
+import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../../../types/markets/codes.ts";
+import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { MarketLimits } from "../limits.ts";
 import {

@@ -4,11 +4,11 @@
 import t from "tap";
 import { decoded, implement } from "../../../../ledger/modules/interface.ts";
 import { openModuleChain } from "../../../../ledger/modules/test_chain.ts";
+import { encodeMarketOperation, ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../../types/modules/long_operation.ts";
 import { t as field } from "../../../../types/schema/index.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { encodeMarketOperation, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { markets } from "../api.ts";
 import { MARKET_LIMITS } from "../limits.ts";

@@ -14,8 +14,8 @@ import { STATES } from "../../../../test/support/modules.ts";
 import { fc } from "../../../../test/support/seeded.ts";
 import { formatUnits, InputError, trimZeros } from "../../../../types/assets/units.ts";
 import type { Genesis } from "../../../../types/genesis.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
 import { planListings } from "../../../types/markets/listing.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { describe, fillsOf, MarketFixture, order, VENUE } from "./market_fixture.ts";
 
 const USD = { asset: FEE_ASSET, symbol: "USD", decimals: 6 };

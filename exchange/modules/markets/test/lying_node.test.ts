@@ -7,8 +7,8 @@ import { unanswered } from "../../../../client/modules/failures.ts";
 import { genesisTemplateSchema } from "../../../../node/config/genesis_template.ts";
 import { ALICE, ISSUER } from "../../../../test/ledger/ledger_fixture.ts";
 import { TRANSACTION_KINDS } from "../../../../types/application.ts";
+import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { markets } from "../../../client/markets/index.ts";
-import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { quoteOrderId } from "../../../types/markets/markets.ts";
 
 const assets = [

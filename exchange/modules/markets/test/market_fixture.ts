@@ -21,16 +21,12 @@ import { statesWith } from "../../../../test/support/modules.ts";
 import type { ExecutableBlock, ExecutionResult, StateSnapshot } from "../../../../types/application.ts";
 import type { Genesis } from "../../../../types/genesis.ts";
 import { type AccountId, Height, TimestampMs } from "../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
+import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../../../types/markets/parameters.ts";
+import type { Holding } from "../../../../types/markets/terms.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { decodeMarketEvents, type MarketEvent } from "../../../types/markets/market_event.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
-import {
-  ALL_MARKETS,
-  DEFAULT_MARKET_FIGURES,
-  type Holding,
-  type MarketParameters,
-  type MarketsReader,
-} from "../../../types/markets/markets.ts";
+import { ALL_MARKETS, type MarketsReader } from "../../../types/markets/markets.ts";
 import type { MarketLimits } from "../limits.ts";
 import { type MarketsSwitch, marketsOf } from "../state/index.ts";
 

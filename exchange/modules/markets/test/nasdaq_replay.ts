@@ -4,9 +4,9 @@
 import type { ExecutionResult } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import { TRADERS, VENUE } from "../sim/compared_chain.ts";
 import type { LocalChain } from "../sim/local_chain.ts";
 import { CASH, COIN, MARKET, order, takes } from "./market_fixture.ts";

@@ -3,7 +3,12 @@
 import t from "tap";
 import { otherPlansOf } from "../../../../node/modules/markets_switch.ts";
 import { ValidatorIndex } from "../../../../types/ids.ts";
-import { decodeMarketsPlan, encodeMarketsPlan, MARKETS_PLAN_BYTES, type ReportedMarketsPlan } from "../../../types/markets/markets_plan.ts";
+import {
+  decodeMarketsPlan,
+  encodeMarketsPlan,
+  MARKETS_PLAN_BYTES,
+  type ReportedMarketsPlan,
+} from "../../../../types/markets/markets_plan.ts";
 
 const OWN = { fromHeight: 100, parametersHash: "ab".repeat(32) };
 /** By validator. */

@@ -9,11 +9,11 @@ import { ModuleFixture } from "../../../../test/ledger/modules/module_fixture.ts
 import { concatBytes, toHex } from "../../../../types/bytes.ts";
 import { marketParametersCodec } from "../../../../types/genesis.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
+import type { MarketParameters } from "../../../../types/markets/parameters.ts";
 import type { PlannedModule } from "../../../../types/modules/upgrade_plan.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { MARKET_FIELDS, STATE_FIELDS, SUBACCOUNTS_DEPTH, type SubaccountProof } from "../../../types/markets/market_proof.ts";
-import type { MarketParameters } from "../../../types/markets/markets.ts";
 import { markets } from "../api.ts";
 import { frozenMarketsOf, marketsOf } from "../state/index.ts";
 import { CASH, COIN, GRAINS, marketGenesis, OPENING, order, PARAMETERS, VENUE } from "./market_fixture.ts";

@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { ALICE, BOB, CAROL, transfer } from "../../../../test/ledger/ledger_fixture.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_FLAG_LINKED } from "../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { describe, MARKET, MarketFixture } from "./market_fixture.ts";
 

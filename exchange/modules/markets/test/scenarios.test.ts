@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { ALICE, BOB, CAROL, operation } from "../../../../test/ledger/ledger_fixture.ts";
-import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/parameters.ts";
 import {
   CASH,
   COIN,

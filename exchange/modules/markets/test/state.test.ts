@@ -9,8 +9,8 @@ import { ALICE, BOB, CAROL, GENESIS_TIME_MS, transfer } from "../../../../test/l
 import { createPrng, type Prng } from "../../../../test/support/prng.ts";
 import type { BlockEvents, StateSnapshot, TransactionReceipt } from "../../../../types/application.ts";
 import { concatBytes, fromHex, toHex } from "../../../../types/bytes.ts";
+import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
 import { bytesOfChunk } from "../../../../types/sync/chunk.ts";
-import type { MarketOperation } from "../../../types/markets/market_operation.ts";
 import { MARKET_DEPTHS } from "../limits.ts";
 import { marketsOf } from "../state/index.ts";
 import {

@@ -8,8 +8,8 @@ import type { ExecutableBlock, ExecutionResult } from "../../../../types/applica
 import { blockHeaderCodec } from "../../../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../../../types/blocks/builder.ts";
 import { type BlockHash, Height } from "../../../../types/ids.ts";
+import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
 import { certificateCodec } from "../../../../types/votes/vote.ts";
-import type { MarketOperation } from "../../../types/markets/market_operation.ts";
 import { DepthLog } from "../node/depth_log.ts";
 import { MarketEvents } from "../node/event_store.ts";
 import { createMarketHistory, type MarketHistory } from "../node/market_history.ts";

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { ALICE, BOB, CAROL } from "../../../../test/ledger/ledger_fixture.ts";
-import type { MarketOperation } from "../../../types/markets/market_operation.ts";
+import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
 import { quoteOrderId } from "../../../types/markets/markets.ts";
 import {
   CASH,

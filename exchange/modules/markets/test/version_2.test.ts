@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { ALICE, BOB, CAROL } from "../../../../test/ledger/ledger_fixture.ts";
-import { decodeMarketOperation, encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
+import { decodeMarketOperation, encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { MarketLimits } from "../limits.ts";
 import {

@@ -3,8 +3,8 @@
 import { formatGrains, formatPrice, formatSize, parsePrice, parseSize } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
-import type { Side } from "../../../types/markets/markets.ts";
 import type { OfMarginAccount } from "../../margin/client/context.ts";
 import * as orders from "../../margin/client/orders.ts";
 import { type OptionsContext, READ } from "./context.ts";

@@ -4,8 +4,8 @@
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import type { Stream } from "../../../../chaos/trace/streams.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { margin } from "../../margin/api.ts";
 import { GUARDIAN, type Sending, VENUE } from "../../margin/sim/chain.ts";
 import * as amounts from "../../margin/sim/model/amounts.ts";

@@ -2,7 +2,7 @@
 
 import type { Handlers } from "../../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { type Contract, equityOf, initialOf, maintenanceOf, mulDivFloor, type Position } from "../../margin/state/service.ts";
 import type { options } from "../api.ts";
 import { scenarioLossesOf } from "../portfolio/requirements.ts";

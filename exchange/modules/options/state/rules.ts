@@ -1,7 +1,7 @@
 /** The rules that margin asks for in series and in the accounts that hold them (X93), and their bounds (X96). */
 
 import type { WordTable } from "../../../../ledger/modules/interface.ts";
-import { MARKET_CODES } from "../../../types/markets/codes.ts";
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { type Account, type Contract, LOTS_MAX, type SeriesRules, STATUS } from "../../margin/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
 import { NOTIONAL_MAX } from "../limits.ts";

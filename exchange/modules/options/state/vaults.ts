@@ -1,7 +1,7 @@
 /** X67: vaults that sell covered puts. X100: their shares. */
 
 import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
-import { MARKET_CODES } from "../../../types/markets/codes.ts";
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import type { Account, Fill, Order, Pool } from "../../margin/state/service.ts";
 import {
   addCash,

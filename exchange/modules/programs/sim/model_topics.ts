@@ -3,11 +3,11 @@
 import { Buffer } from "node:buffer";
 import type { HostingAccess } from "../../../../ledger/modules/hosting.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
+import { markets } from "../../../../types/markets/declaration.ts";
+import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
 import { encodeLongOperation } from "../../../../types/modules/long_operation.ts";
 import type { Changes } from "../../../../types/revisions.ts";
 import { OPERATION_KINDS, operationToSsz, operationType } from "../../../../types/transactions/transaction.ts";
-import { markets } from "../../../types/markets/declaration.ts";
-import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { margin } from "../../margin/api.ts";
 import { equityOf, initialOf, type MarginService, maintenanceOf } from "../../margin/state/service.ts";

@@ -2,12 +2,12 @@
 
 import { writeHex } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { MARKET_OPERATION_KINDS as MARKET_KINDS } from "../../../../types/markets/market_operation.ts";
+import { HUB } from "../../../../types/markets/root_limits.ts";
 import { encodeLongOperation } from "../../../../types/modules/long_operation.ts";
 import type { Changes } from "../../../../types/revisions.ts";
 import { t } from "../../../../types/schema/index.ts";
 import { OPERATION_BYTES, OPERATION_KINDS, type Operation } from "../../../../types/transactions/transaction.ts";
-import { MARKET_OPERATION_KINDS as MARKET_KINDS } from "../../../types/markets/market_operation.ts";
-import { HUB } from "../../../types/shards/limits.ts";
 import { shards } from "../../../types/shards/shards.ts";
 import { margin } from "../../margin/api.ts";
 import { settlement } from "../../settlement/api.ts";

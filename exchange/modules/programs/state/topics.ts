@@ -2,11 +2,11 @@
 
 import { idWords } from "../../../../ledger/tables/record_layout.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { markets } from "../../../../types/markets/declaration.ts";
+import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
+import { HUB } from "../../../../types/markets/root_limits.ts";
 import { decodeUtf8 } from "../../../../types/schema/utf8.ts";
-import { markets } from "../../../types/markets/declaration.ts";
-import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import { HUB } from "../../../types/shards/limits.ts";
 import { margin } from "../../margin/api.ts";
 import { type Account, equityOf, initialOf, type MarginService, maintenanceOf } from "../../margin/state/service.ts";
 import type { MarketsService } from "../../markets/state/service.ts";

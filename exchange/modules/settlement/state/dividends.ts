@@ -2,8 +2,8 @@
  *  record. X119 all other holders get a claim, and are paid once all are counted. X550 nothing is issued before the record. */
 
 import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
+import type { MarketAsset } from "../../../../types/markets/terms.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import type { MarketAsset } from "../../../types/markets/markets.ts";
 import type { HeldGrains, HoldingListener } from "../../markets/state/service.ts";
 import type { settlement } from "../api.ts";
 import { DIVIDEND_UNITS_MIN, RECORD_DAYS_MAX } from "../api.ts";

@@ -16,8 +16,8 @@ import { openFileStore } from "../../../../storage/file_store.ts";
 import { jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { writeNetworkFiles } from "../../../../testnet/network/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/network/parameters.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { settlement as api } from "../api.ts";
 
 t.setTimeout(240_000);

@@ -3,7 +3,7 @@
 import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { requireRange } from "../../../../node/config/plan_values.ts";
-import { SHARDS_MAX } from "../../../types/shards/limits.ts";
+import { SHARDS_MAX } from "../../../../types/markets/root_limits.ts";
 import { addMove, addTransfer } from "./moving.ts";
 import { addPlan } from "./plan.ts";
 import { addShow } from "./show.ts";

@@ -7,8 +7,8 @@ import { integerOf } from "../../../../command/options.ts";
 import { clientOf, orFail, printable, sent } from "../../../../command/sdk/client.ts";
 import { printReceipt, type SendOptions, withSigner } from "../../../../command/sdk/sending.ts";
 import { readSigner } from "../../../../command/sdk/testnet_account.ts";
+import { HUB, SHARDS_MAX } from "../../../../types/markets/root_limits.ts";
 import { shards } from "../../../client/shards/index.ts";
-import { HUB, SHARDS_MAX } from "../../../types/shards/limits.ts";
 import { subaccountOf } from "./show.ts";
 
 type TransferOptions = SendOptions & Partial<Readonly<Record<"source" | "to" | "subaccount" | "toSubaccount", string>>>;

@@ -5,8 +5,8 @@ import { integerOf } from "../../../../command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../../command/result.ts";
 import { clientOf, orFail, printable, type TrustChoice, withTrustOptions } from "../../../../command/sdk/client.ts";
 import { resolveAccount } from "../../../../command/sdk/testnet_account.ts";
+import { HUB } from "../../../../types/markets/root_limits.ts";
 import { type ShardsView, shards } from "../../../client/shards/index.ts";
-import { HUB } from "../../../types/shards/limits.ts";
 
 type Options = TrustChoice & JsonChoice & { readonly subaccount?: string };
 

@@ -6,7 +6,7 @@ import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { Chart } from "../../../../client/dashboard/overview/chart.tsx";
 import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { countOf, numberText, spanText } from "../../../../client/dashboard/words.ts";
-import { HUB } from "../../../types/shards/limits.ts";
+import { HUB } from "../../../../types/markets/root_limits.ts";
 import { type ShardsResponse, shardsRoute } from "../../../types/shards/routes.ts";
 
 type Loaded = { readonly load: ShardsResponse; readonly symbolOf: (market: number) => string };

@@ -2,8 +2,8 @@
  *  trades, and what each subaccount has on each shard beside the hub. It checks priority (X23), the order of events (SH3) and the schedule
  *  of moves (SH5). The markets' own model checks the rest of matching. */
 
+import type { Listing } from "../../../../types/markets/parameters.ts";
 import type { FillEvent, MarketEvent, RestedEvent } from "../../../types/markets/market_event.ts";
-import type { Listing } from "../../../types/markets/markets.ts";
 
 export type ShardsEvent = { readonly market: number; readonly from: number; readonly to: number } & (
   | { readonly name: "moveAnnounced"; readonly atMs: number }

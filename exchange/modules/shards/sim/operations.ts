@@ -3,9 +3,9 @@
 
 import { slotsOf } from "../../../../chaos/modules/slots.ts";
 import type { Stream } from "../../../../chaos/trace/streams.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
 import { LATEST_REVISION } from "../../../../types/revisions.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { shards } from "../api.ts";
 

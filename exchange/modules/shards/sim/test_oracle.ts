@@ -7,23 +7,17 @@ import type { TestOracle } from "../../../../chaos/workload/module_model.ts";
 import type { Ledger } from "../../../../ledger/ledger.ts";
 import { type ExecutableBlock, type ExecutionResult, type ParsedTransaction, TRANSACTION_KINDS } from "../../../../types/application.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
+import { MARKETS_ACCOUNT } from "../../../../types/markets/parameters.ts";
+import { SHARDS_MAX } from "../../../../types/markets/root_limits.ts";
+import type { Market, Subaccount, SubaccountId } from "../../../../types/markets/terms.ts";
 import type { ModuleEvent } from "../../../../types/modules/event.ts";
 import { decodeLongOperation } from "../../../../types/modules/long_operation.ts";
 import { changesOf } from "../../../../types/revisions.ts";
 import { decodeContent } from "../../../../types/sealing/envelope.ts";
 import { type Operation, signedTransactionCodec } from "../../../../types/transactions/transaction.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
-import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import {
-  MARKETS_ACCOUNT,
-  type Market,
-  type MarketsReader,
-  ORDER_ID_MAX,
-  type Sharding,
-  type Subaccount,
-  type SubaccountId,
-} from "../../../types/markets/markets.ts";
-import { SHARDS_MAX } from "../../../types/shards/limits.ts";
+import { type MarketsReader, ORDER_ID_MAX, type Sharding } from "../../../types/markets/markets.ts";
 import { shards } from "../api.ts";
 import { type ModelOrder, potKey, type ShardsEvent, ShardsModel } from "./model.ts";
 

@@ -13,7 +13,7 @@ import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts"
 import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { operatorOf, writeNetworkFiles } from "../../../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
-import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
 import { shards as api } from "../api.ts";
 import { runPlanner } from "../commands/planner.ts";
 

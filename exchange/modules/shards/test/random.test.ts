@@ -2,9 +2,9 @@
 
 import t from "tap";
 import { createStream } from "../../../../chaos/trace/streams.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { REVISIONS } from "../../../../types/revisions.ts";
 import { setMarketState } from "../../../client/market_operations.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { sampleOrder, sampleTransaction } from "../sim/operations.ts";
 import { ASSETS, GRAINS, move, openFixture, PEOPLE, send } from "./fixture.ts";
 

@@ -8,14 +8,14 @@ import type { Client, ClientExtension } from "../../../../client/modules/client.
 import { checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ModuleOperation, OperationOptions, ReadOptions, Receipt } from "../../../../client/modules/interface.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
+import type { MarketState } from "../../../../types/markets/terms.ts";
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { admitAsset, openMarket, setMarketState } from "../../../client/market_operations.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
 import { auctionsOf, listingOf, stateOf } from "../../../client/markets/venue.ts";
 import { quoteAdmissionOf } from "../../../types/markets/listing.ts";
-import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import type { MarketState } from "../../../types/markets/markets.ts";
 import {
   type Announced,
   announcementOf,

@@ -9,12 +9,12 @@ import type { ModuleOperation } from "../../../../client/modules/interface.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { moduleVersion } from "../../../../client/modules/versions.ts";
 import { InputError, parsePercent, parseUnits } from "../../../../types/assets/units.ts";
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import { isKeylessAccountId } from "../../../../types/modules/table_layout.ts";
 import { accountRoute } from "../../../../types/rpc/chain.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
 import { areFeeLevels, encodeFeeLevels, FEE_LEVELS_RULE, parseMakerFee } from "../../../types/markets/fee_levels.ts";
 import { planListings, unitMaxOf } from "../../../types/markets/listing.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
 import { venue as api, SPOT_FEE_TIERS_MAX } from "../../../types/venue/venue.ts";
 import { READING, readCatalog } from "./views.ts";
 

@@ -2,7 +2,7 @@
 
 import { decoded, type ModuleContext } from "../../../../ledger/modules/interface.ts";
 import type { IssuerAccess } from "../../../../ledger/modules/issuer_access.ts";
-import type { FeeLevel } from "../../../types/markets/markets.ts";
+import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { venue } from "../api.ts";
 

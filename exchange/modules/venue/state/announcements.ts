@@ -1,7 +1,7 @@
 /** X64, X86: the announcements that wait, from their first approval until they run or are dropped. */
 
 import type { ModuleContext, ValuesOf } from "../../../../ledger/modules/interface.ts";
-import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
+import { MARKET_OPERATION_KINDS } from "../../../../types/markets/market_operation.ts";
 import { type Announced, isVenueSlot } from "../../../types/venue/announcement.ts";
 import { APPROVAL_WINDOW_MS, BLOCK_ENACTMENTS_MAX, KEY_ANNOUNCEMENTS_MAX, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import type { MarketsService } from "../../markets/state/service.ts";

@@ -3,7 +3,7 @@
 
 import { decoded, implement, type ModuleState, type Priority } from "../../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../../ledger/modules/kernel_access.ts";
-import { MARKET_STATES } from "../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import { areSigners, isVenueSlot } from "../../../types/venue/announcement.ts";
 import { ALL_ANNOUNCEMENTS, KEY_ANNOUNCEMENTS_MAX } from "../../../types/venue/venue.ts";
 import type { Governor } from "../../markets/state/service.ts";

@@ -3,10 +3,10 @@
 import t from "tap";
 import { decoded, implement } from "../../../../ledger/modules/interface.ts";
 import { accountAt, openModuleChain } from "../../../../ledger/modules/test_chain.ts";
+import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../../types/modules/long_operation.ts";
 import { t as field } from "../../../../types/schema/index.ts";
-import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
 import { APPROVAL_WINDOW_MS, VENUE_DELAY_MS_DEFAULT as DELAY_MS, KEY_ANNOUNCEMENTS_MAX } from "../../../types/venue/venue.ts";
 import { IDLE_CHAIN } from "../../margin/sim/fixture.ts";

@@ -2,10 +2,10 @@
 
 import { formatPercent, formatSteps, formatUnits, type Step, stepOfDecimals, trimZeros } from "../../../../types/assets/units.ts";
 import { toHex } from "../../../../types/bytes.ts";
+import type { Admission, FeeLevel } from "../../../../types/markets/parameters.ts";
 import type { ModuleApi, Values } from "../../../../types/modules/declaration.ts";
 import { decodeFeeLevels } from "../../../types/markets/fee_levels.ts";
 import { grainOf } from "../../../types/markets/listing.ts";
-import type { Admission, FeeLevel } from "../../../types/markets/markets.ts";
 import { expiryNameOf } from "../../../types/markets/series_symbols.ts";
 import { type Announced, decodeKeys, isVenueSlot, type VenueOperation, venueOperationOf } from "../../../types/venue/announcement.ts";
 import { type Call, meaningOf } from "../../margin/earlier/wire.ts";

@@ -5,13 +5,13 @@ import t from "tap";
 import { MAY_BE_PUBLIC } from "../../../../client/exposure.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { fc } from "../../../../test/support/seeded.ts";
+import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { BookStreams } from "../../../integrations/ccxt/book_streams.ts";
 import { findMovedTrigger } from "../../../integrations/ccxt/cancels.ts";
 import { type Row, readRows } from "../../../integrations/ccxt/candles.ts";
 import { libraryErrorOf, REASONS } from "../../../integrations/ccxt/errors.ts";
 import { readOrder } from "../../../integrations/ccxt/order_request.ts";
 import { KNOWN_MAX, PENDING_MAX, SentOrders } from "../../../integrations/orders/sent_orders.ts";
-import { MARKET_CODES } from "../../../types/markets/codes.ts";
 
 const skip = "Deno" in globalThis ? "it is for Node" : process.env.NODE_PATH?.includes("sealstone-peers") && "NODE_PATH has the package";
 const order = (params: object, change = {}) => readOrder({ type: "limit", side: "sell", amount: 1, price: 2, params, ...change });

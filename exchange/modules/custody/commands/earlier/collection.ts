@@ -4,12 +4,13 @@
 import { InputError } from "../../../../../types/assets/units.ts";
 import { concatBytes } from "../../../../../types/bytes.ts";
 import { type AccountId, ZERO_HASH } from "../../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation } from "../../../../../types/markets/market_operation.ts";
+import type { Subaccount } from "../../../../../types/markets/terms.ts";
 import type { Layout, ModuleApi, Values } from "../../../../../types/modules/declaration.ts";
 import { encodePayload } from "../../../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../../../types/modules/long_operation.ts";
 import { OPERATION_KINDS, type Operation, operationToSsz, operationType } from "../../../../../types/transactions/transaction.ts";
-import { encodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
-import { ALL_MARKETS, type MarketsReader, type Subaccount } from "../../../../types/markets/markets.ts";
+import { ALL_MARKETS, type MarketsReader } from "../../../../types/markets/markets.ts";
 import { lending } from "../../../lending/api.ts";
 import { margin } from "../../../margin/api.ts";
 import { type CustodyState, custody } from "../../api.ts";

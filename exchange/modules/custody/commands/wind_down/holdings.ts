@@ -4,8 +4,9 @@
 import type { Holder } from "../../../../../ledger/modules/interface.ts";
 import { assert } from "../../../../../types/assert.ts";
 import type { AccountId } from "../../../../../types/ids.ts";
+import { MARKETS_ACCOUNT } from "../../../../../types/markets/parameters.ts";
 import { moduleAccountOf } from "../../../../../types/modules/table_layout.ts";
-import { MARKETS_ACCOUNT, type MarketsReader } from "../../../../types/markets/markets.ts";
+import type { MarketsReader } from "../../../../types/markets/markets.ts";
 import { lending } from "../../../lending/api.ts";
 import { margin } from "../../../margin/api.ts";
 import { options } from "../../../options/api.ts";

@@ -11,8 +11,8 @@ import { loadStates, type NodeModuleEntry } from "../../../../../node/modules/en
 import { assert } from "../../../../../types/assert.ts";
 import type { Genesis } from "../../../../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../../../../types/ids.ts";
-import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
-import type { Side } from "../../../../types/markets/markets.ts";
+import type { MarketOperation } from "../../../../../types/markets/market_operation.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
 import { exampleVenue } from "../../../../venue_file/example.ts";
 import { venueGenesisOf } from "../../../../venue_file/genesis.ts";
 import { parseVenue } from "../../../../venue_file/read.ts";

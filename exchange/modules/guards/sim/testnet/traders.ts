@@ -4,9 +4,9 @@ import type { Client } from "../../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../../client/modules/interface.ts";
 import type { Senders } from "../../../../../testnet/modules/senders.ts";
 import type { AccountId } from "../../../../../types/ids.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
 import { cancelAllOrders, placeOrder } from "../../../../client/market_operations.ts";
 import { UNIT } from "../../../../testnet/market_parameters.ts";
-import type { Side } from "../../../../types/markets/markets.ts";
 import type { margin } from "../../../margin/api.ts";
 import type { guards } from "../../api.ts";
 

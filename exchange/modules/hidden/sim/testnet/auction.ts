@@ -9,9 +9,9 @@ import type { ModuleReport } from "../../../../../testnet/modules/module_testnet
 import { readValue } from "../../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../../types/assert.ts";
+import { markets } from "../../../../../types/markets/declaration.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, quoteLayer } from "../../../../client/market_operations.ts";
 import { baseAssetOf, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/market_parameters.ts";
-import { markets } from "../../../../types/markets/declaration.ts";
 import { oracles } from "../../../oracles/api.ts";
 import type { FeedsRun } from "../../../oracles/sim/testnet/run.ts";
 import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";

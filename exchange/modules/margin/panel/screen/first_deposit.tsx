@@ -2,7 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { formatGrains, type MarketInfo, parseGrains } from "../../../../../client/catalog.ts";
-import type { Side } from "../../../../types/markets/markets.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
 import type { Activity } from "../../../markets/panel/activity.tsx";
 import { cashText, uncut } from "../../../markets/panel/numbers.ts";
 import { Amount } from "./controls.tsx";

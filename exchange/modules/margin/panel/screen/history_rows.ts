@@ -4,8 +4,8 @@ import { type Catalog, formatGrains, formatPrice, formatSize, type MarketInfo } 
 import { spelledOut } from "../../../../../client/dashboard/explorer/reasons.ts";
 import { capitalized, dateText, grouped } from "../../../../../client/dashboard/words.ts";
 import { formatUnits } from "../../../../../client/units.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
 import { orderHistoryRoute, tradeHistoryRoute } from "../../../../types/markets/history_routes.ts";
-import type { Side } from "../../../../types/markets/markets.ts";
 import { signed, smallFundsIn, toneOf } from "../../../markets/panel/numbers.ts";
 import { FILL_WORDS } from "../../client/history_views.ts";
 import { TRIGGER_WORDS } from "../../client/view_parts.ts";

@@ -8,7 +8,7 @@ import { useSession } from "../../../../../client/dashboard/session.ts";
 import { sizeText } from "../../../../../client/dashboard/units.ts";
 import { capitalized, grouped } from "../../../../../client/dashboard/words.ts";
 import { formatPercent } from "../../../../../client/units.ts";
-import type { OrderMode } from "../../../../types/markets/market_operation.ts";
+import type { OrderMode } from "../../../../../types/markets/market_operation.ts";
 import { useActivity } from "../../../markets/panel/activity.tsx";
 import { cashText, toneOf, uncut } from "../../../markets/panel/numbers.ts";
 import { leverageMaxOf } from "../../client/preview.ts";

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { unreachable } from "../../../../../types/assert.ts";
-import type { Side } from "../../../../types/markets/markets.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
 import { figure, signed, stepOf } from "../profit/steps.ts";
 
 /** The group's owners, with the number of their subaccounts and the dollars in each. All subaccounts of an owner act alike. */

@@ -1,6 +1,7 @@
 /** X291: an honest trader's transactions, and what it has asked for. */
 
-import { ALL_MARKETS, type Side } from "../../../../types/markets/markets.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
+import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
 import type { Plan } from "../fixture.ts";
 import { opening } from "../profit/venue.ts";
 import { oppositeOf, type StepOf } from "./steps.ts";

@@ -1,8 +1,9 @@
 /** X290: a venue with scaled-down block budgets, two perpetuals and a pegged asset as collateral, with its reporters and its maker. */
 
 import { assert } from "../../../../../types/assert.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
 import type { InferShape } from "../../../../../types/schema/index.ts";
-import type { MarketsReader, OpenOrder, Side } from "../../../../types/markets/markets.ts";
+import type { MarketsReader, OpenOrder } from "../../../../types/markets/markets.ts";
 import { lending } from "../../../lending/api.ts";
 import { MARKET_LIMITS } from "../../../markets/limits.ts";
 import { marketsOf } from "../../../markets/state/index.ts";

@@ -1,7 +1,7 @@
 /** The model's operations that an agent may send too (X10): triggers (X70), takeovers (X44) and purchases from a fund (X45). */
 
-import { MARKET_CODES } from "../../../../types/markets/codes.ts";
-import { AGENT_RIGHTS } from "../../../../types/markets/market_operation.ts";
+import { MARKET_CODES } from "../../../../../types/markets/codes.ts";
+import { AGENT_RIGHTS } from "../../../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, ORDER_ID_MAX } from "../../../../types/markets/markets.ts";
 import { hasOptions } from "../../wire/trigger_options.ts";
 import { canFundTrade, equityOf, lotValueOf, MILLION, maintenanceOf, max } from "./amounts.ts";

@@ -1,6 +1,6 @@
 /** What an account is worth and what it needs (X30, X36, X37), as SPEC.md defines it. Nothing here writes. */
 
-import { MARKET_STATES } from "../../../../types/markets/markets.ts";
+import { MARKET_STATES } from "../../../../../types/markets/terms.ts";
 import type { Account, Contract, Model, Position, Prices, PricesOf, SeriesRules } from "./store.ts";
 
 export const MILLION = 1_000_000n;

@@ -1,8 +1,8 @@
 /** The model of the ends of a contract: settlement (X29), at a named price (X275), and the move to a successor with another tick (X274).
  *  It compares ticks and lots as decimals with 18 digits, where the module compares their values. */
 
+import { MARKET_STATES } from "../../../../../types/markets/terms.ts";
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
-import { MARKET_STATES } from "../../../../types/markets/markets.ts";
 import { hasOptions } from "../../wire/trigger_options.ts";
 import { abs, divideUp, lotValueOf, MILLION, maintenanceRateOf, max, min, owedOf, positionOf, sum } from "./amounts.ts";
 import { change, endTrigger, passToFund, putPosition, reportClosed, reportTrigger, setState, sideOf } from "./changes.ts";

@@ -1,8 +1,8 @@
 /** The model's work before the transactions of a block: marks and funding (X31, X32, X41, X50, X90), gaps (X42), the circuit breaker (X65),
  *  settling (X29) and collateral calls (X52). The numbers of steps are those of EXACTLY.md. */
 
+import { MARKET_STATES } from "../../../../../types/markets/terms.ts";
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
-import { MARKET_STATES } from "../../../../types/markets/markets.ts";
 import {
   activePositionsOf,
   divideUp,

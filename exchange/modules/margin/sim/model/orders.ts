@@ -1,6 +1,6 @@
 /** Orders and fills in the model: X35, X37, X50, X70 and X91, as SPEC.md has them. */
 
-import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { MARKET_CODES } from "../../../../../types/markets/codes.ts";
 import { EVENT_TAKERS } from "../../../../types/markets/market_event.ts";
 import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "../../../markets/state/service.ts";
 import * as amounts from "./amounts.ts";

@@ -1,8 +1,9 @@
 /** A perpetual's book as its events show it, with no index and none of the markets' code. */
 
+import type { Side } from "../../../../../types/markets/terms.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../../../types/markets/history_routes.ts";
 import type { MarketEvent } from "../../../../types/markets/market_event.ts";
-import { type OpenOrder, type OrderFlags, SENT_ORDER_ID_FIRST, type Side } from "../../../../types/markets/markets.ts";
+import { type OpenOrder, type OrderFlags, SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 
 export type Order = OpenOrder & OrderFlags & { readonly subaccount: number };
 type Named = Pick<Order, "subaccount" | "id">;

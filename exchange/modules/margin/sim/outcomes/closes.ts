@@ -1,6 +1,6 @@
 /** X315: cancels and closes always find room, and a close gives way only to another, the tightest first. */
 
-import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
+import type { MarketOperation } from "../../../../../types/markets/market_operation.ts";
 import { describeOrder, keyOf, type Order, signOf } from "./book.ts";
 import type { Observed, OutcomeCheck, Setting, Step } from "./observed.ts";
 

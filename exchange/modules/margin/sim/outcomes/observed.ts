@@ -3,8 +3,8 @@
 import { type ExecutedBlock, operationsOf } from "../../../../../chaos/combined/operations.ts";
 import { type OutputOf, query } from "../../../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../../../ledger/ledger.ts";
+import { decodeMarketOperation, type MarketOperation } from "../../../../../types/markets/market_operation.ts";
 import { decodeMarketEvents, type FillEvent, type MarketEvent } from "../../../../types/markets/market_event.ts";
-import { decodeMarketOperation, type MarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { MarketConditions, MarketsReader } from "../../../../types/markets/markets.ts";
 import type { MarketLimits } from "../../../markets/limits.ts";
 import { marketsOf, state } from "../../../markets/state/index.ts";

@@ -1,7 +1,7 @@
 /** X314: orders move no mark and no band, and they move funding and the midpoint only as far as they offer to trade. */
 
 import { rowsOf } from "../../../../../chaos/modules/reading.ts";
-import type { Side } from "../../../../types/markets/markets.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { type Book, describeOrder, keyOf, signOf } from "./book.ts";
 import type { OutcomeCheck, Perpetual, Setting } from "./observed.ts";

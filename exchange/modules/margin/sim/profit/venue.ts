@@ -2,7 +2,8 @@
  *  shareholder. One feed prices the perpetual, the series and the collateral. */
 
 import { assert } from "../../../../../types/assert.ts";
-import { ALL_MARKETS, type Side } from "../../../../types/markets/markets.ts";
+import type { Side } from "../../../../../types/markets/terms.ts";
+import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
 import { guards } from "../../../guards/api.ts";
 import { lending } from "../../../lending/api.ts";
 import { options } from "../../../options/api.ts";

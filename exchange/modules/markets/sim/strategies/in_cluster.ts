@@ -7,7 +7,7 @@ import type { WorkloadContext } from "../../../../../chaos/workload/module_workl
 import { sealOperations } from "../../../../../chaos/workload/sealed_workload.ts";
 import { compose } from "../../../../../chaos/workload/sending.ts";
 import type { Outcome } from "../../../../../chaos/workload/simulated_client.ts";
-import type { MarketOperation } from "../../../../types/markets/market_operation.ts";
+import type { MarketOperation } from "../../../../../types/markets/market_operation.ts";
 import type { Sending } from "../compared_chain.ts";
 import { STRATEGIES } from "./list.ts";
 import { fundingOf, listingOf, type Round, type Setting, type Strategy } from "./strategy.ts";

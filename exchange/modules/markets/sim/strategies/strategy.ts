@@ -2,10 +2,12 @@
  *  its own, with four accounts. There a lot costs a hundredth of a unit at a price of 10,000 ticks. */
 
 import type { AccountId } from "../../../../../types/ids.ts";
+import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../../../../../types/markets/market_operation.ts";
+import type { MarketParameters } from "../../../../../types/markets/parameters.ts";
+import type { Book, Side } from "../../../../../types/markets/terms.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../../../types/transactions/transaction.ts";
 import type { FillEvent, GoneReason, MarketEvent } from "../../../../types/markets/market_event.ts";
-import { encodeMarketOperation, type MarketOperation, type OrderMode } from "../../../../types/markets/market_operation.ts";
-import type { Book, MarketParameters, MarketsReader, Side } from "../../../../types/markets/markets.ts";
+import type { MarketsReader } from "../../../../types/markets/markets.ts";
 import type { MarketLimits } from "../../limits.ts";
 import type { Sending } from "../compared_chain.ts";
 

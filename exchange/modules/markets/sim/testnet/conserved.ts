@@ -6,8 +6,9 @@ import { isNotFound } from "../../../../../client/http.ts";
 import type { Rpc } from "../../../../../client/rpc.ts";
 import { Unreadable } from "../../../../../testnet/modules/checks.ts";
 import type { TrustOf } from "../../../../../testnet/network/chain_trust.ts";
+import { MARKETS_ACCOUNT } from "../../../../../types/markets/parameters.ts";
+import type { SubaccountId } from "../../../../../types/markets/terms.ts";
 import { verifyHoldings } from "../../../../client/market_proof.ts";
-import { MARKETS_ACCOUNT, type SubaccountId } from "../../../../types/markets/markets.ts";
 
 const ATTEMPTS = 60;
 const PAUSE_MS = 250;

@@ -1,10 +1,11 @@
 /** What the trader of `--dust` sends: orders of one lot, with a limit at which that lot is worth the least order. */
 
 import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../../../types/markets/parameters.ts";
 import type { Operation } from "../../../../../types/transactions/transaction.ts";
 import { deposit, openSubaccount, placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
 import { TICK_VALUE, UNIT } from "../../../../testnet/market_parameters.ts";
-import { DEFAULT_MARKET_FIGURES, QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
+import { QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
 
 const HUGE_PRICE = (DEFAULT_MARKET_FIGURES.orderUnitsMin * UNIT) / TICK_VALUE;
 /** Together three times the trades that a market has in a block (X26), because a burst spreads over several blocks. One sealed

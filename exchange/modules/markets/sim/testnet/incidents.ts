@@ -3,7 +3,7 @@
 import type { ChainEvent } from "../../../../../client/events.ts";
 import { createBoundedMap } from "../../../../../types/collections/bounded_map.ts";
 import type { TransactionHash } from "../../../../../types/ids.ts";
-import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { MARKET_CODES } from "../../../../../types/markets/codes.ts";
 import type { MarketsSummary } from "./tally.ts";
 
 export interface Incidents {

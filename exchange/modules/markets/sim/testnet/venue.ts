@@ -1,9 +1,9 @@
 /** The spot markets of a venue file on a testnet: traders in each. */
 
+import type { Listing } from "../../../../../types/markets/parameters.ts";
 import { deposit, openSubaccount } from "../../../../client/market_operations.ts";
 import { GRAINS_MAX, SIZES, startTraders } from "../../../../testnet/traders.ts";
 import type { VenueContext, VenueWorkload } from "../../../../testnet/workload.ts";
-import type { Listing } from "../../../../types/markets/markets.ts";
 import { detailsOf, type Venue } from "../../../../venue_file/venue.ts";
 import { section } from "../../commands/venue_section.ts";
 

@@ -19,6 +19,7 @@ import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
 import { retryAfterStandstill, runningMs } from "../../../../../testnet/processes/running_time.ts";
 import { assert } from "../../../../../types/assert.ts";
 import { Height } from "../../../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../../../types/markets/market_operation.ts";
 import type { SealingKey } from "../../../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../../../types/transactions/transaction.ts";
 import {
@@ -32,7 +33,6 @@ import {
 } from "../../../../client/market_operations.ts";
 import { createTrader, type TradeResult } from "../../../../client/trader.ts";
 import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/market_parameters.ts";
-import { encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
 import { DUST_OPENING, dustFor } from "./dust.ts";
 import { createIncidents, type Incidents } from "./incidents.ts";

@@ -6,7 +6,7 @@ import { RECORD_WORDS } from "../../../../../ledger/tables/record_layout.ts";
 import { BEFORE_WORDS, recordOffset } from "../../../../../ledger/tables/record_table.ts";
 import type { RoutedFailure } from "../../../../../ledger/transactions/routing.ts";
 import { assert } from "../../../../../types/assert.ts";
-import { HUB } from "../../../../types/shards/limits.ts";
+import { HUB } from "../../../../../types/markets/root_limits.ts";
 import type { MarketBlock } from "../market_block.ts";
 import { MARKET, MARKET_ASSET, MARKETS_META, MIRRORED_WORDS, STATUS, SUBACCOUNT } from "../market_layout.ts";
 import type { MarketsState } from "../markets_state.ts";

@@ -4,12 +4,12 @@
 import type { RoutedFailure, Router } from "../../../../../ledger/transactions/routing.ts";
 import { concatBytes } from "../../../../../types/bytes.ts";
 import { USE_SCALE } from "../../../../../types/fees/prices.ts";
+import { MARKET_CODES as CODES } from "../../../../../types/markets/codes.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../../../../types/markets/market_operation.ts";
+import { HUB, SHARDS_MAX } from "../../../../../types/markets/root_limits.ts";
 import { LONG_KINDS, SLOT } from "../../../../../types/modules/long_operation.ts";
-import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
-import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
+import type { ShardLoad } from "../../../../types/markets/markets.ts";
 import { ALL_MARKETS } from "../../../../types/markets/markets.ts";
-import { HUB, SHARDS_MAX } from "../../../../types/shards/limits.ts";
-import type { ShardLoad } from "../../../../types/shards/port.ts";
 import { shards } from "../../../../types/shards/shards.ts";
 import { ENTRY_WORK } from "../../limits.ts";
 import type { MarketBlock } from "../market_block.ts";

@@ -4,9 +4,10 @@ import type { KernelState } from "../../../../../ledger/modules/kernel_state.ts"
 import { siblingsOfPartition } from "../../../../../ledger/proofs/state_root.ts";
 import { concatBytes } from "../../../../../types/bytes.ts";
 import type { Codec } from "../../../../../types/codec.ts";
+import { HUB } from "../../../../../types/markets/root_limits.ts";
+import type { SubaccountId } from "../../../../../types/markets/terms.ts";
 import { orderProofCodec, subaccountProofCodec } from "../../../../types/markets/market_proof.ts";
-import type { MarketsReader, Sharding, SubaccountId } from "../../../../types/markets/markets.ts";
-import { HUB } from "../../../../types/shards/limits.ts";
+import type { MarketsReader, Sharding } from "../../../../types/markets/markets.ts";
 import { type FrozenMarkets, freezeMarkets } from "../frozen_markets.ts";
 import { MARKET, MARKET_ASSET } from "../market_layout.ts";
 import type { MarketsState } from "../markets_state.ts";

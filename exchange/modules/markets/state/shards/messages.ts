@@ -2,7 +2,9 @@
  *  format has no version. Between them a subaccount is named by its slot on the hub. */
 
 import { asciiBytes } from "../../../../../types/bytes.ts";
-import type { FeeLevel, MarketHalt, SubaccountId } from "../../../../types/markets/markets.ts";
+import type { FeeLevel } from "../../../../../types/markets/parameters.ts";
+import type { SubaccountId } from "../../../../../types/markets/terms.ts";
+import type { MarketHalt } from "../../../../types/markets/markets.ts";
 import type { MarketLimits } from "../../limits.ts";
 
 /** An entry of a queue, in words. `run` is first + 2^16 · end of the slots that succeed or fail together in the transaction at `position`,

@@ -4,8 +4,8 @@
 import { copyWords, readInteger } from "../../../../../ledger/bank/amounts.ts";
 import { RECORD_WORDS } from "../../../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../../../ledger/tables/record_table.ts";
+import { ORDER_OPTIONS } from "../../../../../types/markets/market_operation.ts";
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
-import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { deadlineOf, isSwitchDue } from "../dead_mans_switch.ts";
 import { EventLog } from "../event_log.ts";
 import { FEE_PERIOD_MS } from "../fee_schedule.ts";

@@ -4,7 +4,7 @@
 import { copyWords, writeInteger } from "../../../../../ledger/bank/amounts.ts";
 import { recordOffset } from "../../../../../ledger/tables/record_table.ts";
 import type { Undoable } from "../../../../../ledger/tables/undo_log.ts";
-import { SHARDS_MAX } from "../../../../types/shards/limits.ts";
+import { SHARDS_MAX } from "../../../../../types/markets/root_limits.ts";
 import { FIELD, SUBACCOUNT } from "../market_layout.ts";
 import type { MarketsState } from "../markets_state.ts";
 import { type Credit, ENTRY, MEMBER, Rows } from "./messages.ts";

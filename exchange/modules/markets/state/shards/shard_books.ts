@@ -4,10 +4,10 @@
 import { readInteger, writeInteger } from "../../../../../ledger/bank/amounts.ts";
 import { recordOffset } from "../../../../../ledger/tables/record_table.ts";
 import { assert } from "../../../../../types/assert.ts";
+import { MARKET_CODES as CODES } from "../../../../../types/markets/codes.ts";
+import { MARKET_OPERATION_KINDS as KINDS } from "../../../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../../../types/transactions/result_codes.ts";
-import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
 import { EVENT, GONE_REASONS, MARKET_EVENT_TYPES } from "../../../../types/markets/market_event.ts";
-import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
 import { ENTRY_WORK } from "../../limits.ts";
 import { isSwitchDue } from "../dead_mans_switch.ts";
 import { MarketBlock } from "../market_block.ts";

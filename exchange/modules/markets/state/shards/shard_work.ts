@@ -2,7 +2,7 @@
  *  before its shard starts. */
 
 import type { BlockShare } from "../../../../../ledger/work/interface.ts";
-import { HUB, SHARDS_MAX } from "../../../../types/shards/limits.ts";
+import { HUB, SHARDS_MAX } from "../../../../../types/markets/root_limits.ts";
 import { AUCTION_ORDER_WORK, shardLimitsOf } from "../../limits.ts";
 import { isOverdue } from "../auction_work.ts";
 import type { MarketBlock } from "../market_block.ts";

@@ -1,7 +1,7 @@
 /** The model as a module that a ledger can run beside margin's model, and the rules that that one asks for (X93, X96). */
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../../../ledger/modules/interface.ts";
-import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { MARKET_CODES } from "../../../../../types/markets/codes.ts";
 import {
   equityOf,
   isCovered,

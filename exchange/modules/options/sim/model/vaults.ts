@@ -1,6 +1,6 @@
 /** Vaults and their shares in the model (X67, X100). */
 
-import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { MARKET_CODES } from "../../../../../types/markets/codes.ts";
 import { findOutflowError, open } from "../../../margin/sim/model/account_operations.ts";
 import { divideUp, forwardOf, sum } from "../../../margin/sim/model/amounts.ts";
 import { moveCash } from "../../../margin/sim/model/changes.ts";

@@ -5,7 +5,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { useHashPairs } from "../../../../../crypto/hashes.ts";
 import { loadPairHasher } from "../../../../../node/machine/pair_hasher.ts";
 import { assert } from "../../../../../types/assert.ts";
-import type { ShardServer } from "../../../../types/shards/port.ts";
+import type { ShardServer } from "../../../../../types/markets/shard_port.ts";
 import { createShardServer } from "../../../markets/state/shards/server.ts";
 import { ChannelEnd } from "./channel.ts";
 import { closeTagOf, ENDS, FAILURE_TAG } from "./protocol.ts";

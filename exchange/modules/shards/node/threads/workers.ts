@@ -5,7 +5,7 @@ import { Worker } from "node:worker_threads";
 import { messageOf } from "../../../../../command/failure.ts";
 import type { ShardWorkers } from "../../../../../node/modules/interface.ts";
 import { assert } from "../../../../../types/assert.ts";
-import type { ShardPort } from "../../../../types/shards/port.ts";
+import type { ShardPort } from "../../../../../types/markets/shard_port.ts";
 import { ChannelEnd, createChannelMemory, type Message } from "./channel.ts";
 import { closeTagOf, ENDS, FAILURE_TAG, requestTagOf } from "./protocol.ts";
 

@@ -3,7 +3,7 @@
 import { usageFailure } from "../../../../../command/failure.ts";
 import { integerOf } from "../../../../../command/options.ts";
 import type { ModuleTestnet } from "../../../../../testnet/modules/module_testnet.ts";
-import { SHARDS_MAX } from "../../../../types/shards/limits.ts";
+import { SHARDS_MAX } from "../../../../../types/markets/root_limits.ts";
 import type { ShardsSettings } from "./run.ts";
 
 const MAKERS = 8;

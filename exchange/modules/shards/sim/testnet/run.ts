@@ -9,10 +9,10 @@ import { createSenders, type Senders } from "../../../../../testnet/modules/send
 import { operatorOf } from "../../../../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
 import type { AccountId } from "../../../../../types/ids.ts";
+import { HUB } from "../../../../../types/markets/root_limits.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, placeOrder } from "../../../../client/market_operations.ts";
 import { shards } from "../../../../client/shards/index.ts";
 import { baseAssetOf, DEPOSIT, LOT, TICK_VALUE, UNIT } from "../../../../testnet/market_parameters.ts";
-import { HUB } from "../../../../types/shards/limits.ts";
 import { shardsRoute } from "../../../../types/shards/routes.ts";
 import { shards as api } from "../../api.ts";
 import { runPlanner } from "../../commands/planner.ts";

@@ -1,8 +1,9 @@
 /** X481: a venue with two perpetuals on separate feeds, series and collateral on the first feed, and reporters who send what a plan
  *  says. Its funds and its pool begin empty, and it has no maker and no backstop until a plan brings them. */
 
+import type { Side } from "../../../../../../types/markets/terms.ts";
 import { changesOf } from "../../../../../../types/revisions.ts";
-import { ALL_MARKETS, type Side } from "../../../../../types/markets/markets.ts";
+import { ALL_MARKETS } from "../../../../../types/markets/markets.ts";
 import { guards } from "../../../../guards/api.ts";
 import { options } from "../../../../options/api.ts";
 import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, SURFACE_POINTS } from "../../../../options/wire/series.ts";

@@ -1,7 +1,7 @@
 /** From which height a node has markets, and with which parameters (X8). Nodes exchange this, so that operators see a mismatch before it
  *  takes effect. */
 
-import { fromHex, toHex } from "../../../types/bytes.ts";
+import { fromHex, toHex } from "../bytes.ts";
 
 export interface MarketsPlan {
   /** 0: from genesis. */

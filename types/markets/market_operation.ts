@@ -1,10 +1,10 @@
 /** Operations on markets, in the 64 bytes of every operation (types/transactions/transaction.ts). This is only the codec: the ledger's
  *  rules say what each operation does and when it is refused. Unused bytes are zero. */
 
-import { bytesEqual, fromHex, toHex } from "../../../types/bytes.ts";
-import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
-import { OPERATION_BYTES, type Operation } from "../../../types/transactions/transaction.ts";
-import { type AgentRights, MARKET_STATES, type MarketState, type Side } from "./markets.ts";
+import { bytesEqual, fromHex, toHex } from "../bytes.ts";
+import { type AccountId, ZERO_HASH } from "../ids.ts";
+import { OPERATION_BYTES, type Operation } from "../transactions/transaction.ts";
+import { type AgentRights, MARKET_STATES, type MarketState, type Side } from "./terms.ts";
 
 export const MARKET_OPERATION_KINDS = {
   subaccountOpen: 32,

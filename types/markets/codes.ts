@@ -2,7 +2,7 @@
  *  subaccount and rights, ids and quotes, money, and capacity. The lowest number that applies is returned (L5). Errors that need different advice
  *  have different codes. */
 
-import { type CodeDescription, describe } from "../../../types/transactions/code_description.ts";
+import { type CodeDescription, describe } from "../transactions/code_description.ts";
 
 export const MARKET_CODES = {
   optionUnknown: 50,

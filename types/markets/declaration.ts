@@ -1,6 +1,6 @@
-/** The declaration of the markets module: order books with subaccounts (exchange/modules/markets/SPEC.md). Declarations that need it stand in types/. */
+/** The declaration of the markets module: order books with subaccounts (exchange/modules/markets/SPEC.md). */
 
-import { defineModule } from "../../../types/modules/declaration.ts";
+import { defineModule } from "../modules/declaration.ts";
 import { MARKET_CODES } from "./codes.ts";
 import { MARKET_OPERATION_KINDS } from "./market_operation.ts";
 

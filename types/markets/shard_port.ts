@@ -20,11 +20,3 @@ export interface ShardThreads {
    *  two servers. */
   open(shard: number): ShardPort | undefined;
 }
-
-/** SH14: the gas of one block, as far as it was paid for (FE2). It is no part of the state. */
-export interface ShardLoad {
-  /** By shard. The hub's includes all that names no market. */
-  readonly shards: readonly number[];
-  /** Only the markets that had any. */
-  readonly markets: readonly { readonly market: number; readonly gas: number }[];
-}
