@@ -13,6 +13,8 @@ import { indexOfLink } from "./network/validator_links.ts";
 import { createRecentSummaries } from "./rpc/readers/block_summaries.ts";
 import { createSealedProgress } from "./rpc/readers/sealed_progress.ts";
 
+export type NodeRecords = ReturnType<typeof createRecords>;
+
 export function createRecords({ identity, epochs }: Pick<Machine, "identity" | "epochs">) {
   const busy = createBusyShare();
   return {

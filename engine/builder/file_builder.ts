@@ -1,9 +1,9 @@
 /** Lets a user's file compose a block: shows it what is pending, responds to its calls, and validates and simulates what it returns.
  *  BF5 A failure of the file is counted and reported, and makes no bid. BF6 After a timeout or a crash the file is not called for a while. */
 
-import type { MarketsReader } from "../../exchange/types/markets/markets.ts";
 import { type Application, type ParsedTransaction, type SimulatedGroup, TRANSACTION_KINDS } from "../../types/application.ts";
 import type { AccountId, ChainId, Height } from "../../types/ids.ts";
+import type { MarketsView } from "../../types/markets/terms.ts";
 import { type Candidate, readCandidate, type Sources, sizeOfTail } from "./candidate.ts";
 import type { BlockTerms, BuilderMarket, SimulatedBlock, SimulatedPart } from "./definition.ts";
 import type { BuilderFile, CallResult, FileCall, FileFailure, ListedTransaction, NamedBlock } from "./file_messages.ts";
@@ -13,7 +13,7 @@ import { candidatesOf } from "./tail.ts";
 
 /** The last executed state. */
 export interface ChainReader extends Pick<Application, "parse" | "query" | "describeCode"> {
-  readonly markets: MarketsReader | undefined;
+  readonly markets: MarketsView | undefined;
 }
 
 export interface FileOptions {
@@ -182,7 +182,7 @@ function namesOf({ groups, tail }: Packed): NamedBlock {
   return { groups: groups.map(({ bundle }) => hashesOf(bundle.transactions)), transactions: hashesOf(tail.filter(isOpen)) };
 }
 
-function marketOf(markets: MarketsReader, id: number): BuilderMarket | undefined {
+function marketOf(markets: MarketsView, id: number): BuilderMarket | undefined {
   const market = markets.market(id);
   const quote = markets.assets().find(({ asset }) => asset === market?.quote);
   return market && quote && { ...market, quoteGrain: 10n ** BigInt(quote.grainDigits) };

@@ -11,8 +11,9 @@ import { bytesEqual, fromHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
-import { HUB, SHARDS_MAX } from "../../types/markets/root_limits.ts";
+import { HUB, SHARDS_MAX, STATE_FIELDS } from "../../types/markets/root_limits.ts";
 import type { SubaccountId } from "../../types/markets/terms.ts";
+import { receiptProofCodec } from "../../types/transactions/receipt_proof.ts";
 import { decodeMarketEvents, type FillParty, type MarketEvent } from "../types/markets/market_event.ts";
 import {
   HUB_PATH,
@@ -22,8 +23,6 @@ import {
   type OrderProof,
   orderProofCodec,
   type ProvenLeaf,
-  receiptProofCodec,
-  STATE_FIELDS,
   type SubaccountProof,
   subaccountProofCodec,
 } from "../types/markets/market_proof.ts";

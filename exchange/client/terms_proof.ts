@@ -9,11 +9,12 @@ import { hashPair, sha256 } from "../../crypto/hashes.ts";
 import { SYMBOL_LENGTH_MAX } from "../../types/assets/symbols.ts";
 import { bytesEqual, fromHex } from "../../types/bytes.ts";
 import type { StateRoot } from "../../types/ids.ts";
+import { CONTAINER_DEPTH, STATE_FIELDS } from "../../types/markets/root_limits.ts";
 import { ENTRY_STATUS } from "../../types/modules/table_layout.ts";
 import { META_FIELD, MODULE_LEAVES, MODULES_DEPTH, type WholeTable } from "../../types/modules/table_proof.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
 import { type Field, type Infer, t } from "../../types/schema/index.ts";
-import { CONTAINER_DEPTH, MARKET_FIELDS, STATE_FIELDS } from "../types/markets/market_proof.ts";
+import { MARKET_FIELDS } from "../types/markets/market_proof.ts";
 import { MARKS_TABLES, type marksProofRoute, TERMS_TABLES, type termsProofRoute } from "../types/markets/terms_proof.ts";
 
 export type TermsProof = ResponseOf<typeof termsProofRoute>;

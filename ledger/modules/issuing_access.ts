@@ -1,8 +1,8 @@
 /** Implements `issuing` of a module's context: its own asset (MK29), accounts that are opened from their first payment (MK63), and
  *  what its version 2 needs to take false money back (MK79). */
 
-import { venue } from "../../exchange/types/venue/venue.ts";
 import { assert } from "../../types/assert.ts";
+import { VENUE_MODULE_ID } from "../../types/markets/declaration.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { STORAGE_DEPOSIT_ACCOUNT } from "../../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, writeAmount } from "../bank/amounts.ts";
@@ -90,7 +90,7 @@ export function issuingAccessOf(id: number, parts: Parts): IssuingAccess {
 }
 
 const venueOf = (runtime: ModuleRuntime) =>
-  runtime.instanceOf(venue.id)?.service as Partial<Pick<IssuingAccess, "isGuardian" | "successorOf">> | undefined;
+  runtime.instanceOf(VENUE_MODULE_ID)?.service as Partial<Pick<IssuingAccess, "isGuardian" | "successorOf">> | undefined;
 
 /** MK8: an error in the middle of moving funds halts the node. */
 function write<Result>({ frame }: ModuleRuntime, change: () => Result): Result {

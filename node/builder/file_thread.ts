@@ -7,9 +7,9 @@ import { messageOf, usageFailure } from "../../command/failure.ts";
 import { moduleFile } from "../../command/module_file.ts";
 import type { ChainReader } from "../../engine/builder/file_builder.ts";
 import type { BuilderFile, FileCall, FileFailure, RunResult } from "../../engine/builder/file_messages.ts";
-import type { MarketsReader } from "../../exchange/types/markets/markets.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { Application } from "../../types/application.ts";
+import type { MarketsView } from "../../types/markets/terms.ts";
 import { isApplicationFile } from "../modules/application_option.ts";
 import { isFile } from "../modules/user_file.ts";
 
@@ -86,7 +86,7 @@ export function checkBuilderFile(file: string): string {
 /** What a file may read of an application. It is valid until the next block or restore. */
 export function chainReaderOf(application: Application, ledger: Partial<Pick<Ledger, "service">> | undefined): ChainReader {
   const { parse, query, describeCode } = application;
-  return { parse, query, describeCode, markets: ledger?.service?.("markets") as MarketsReader | undefined };
+  return { parse, query, describeCode, markets: ledger?.service?.("markets") as MarketsView | undefined };
 }
 
 type RunArguments = Parameters<BuilderFile["run"]>;

@@ -1,7 +1,6 @@
 /** Turns each executed height into events: its receipts, the events of modules, its certificate, then the block. They are made once from
  *  the store and shared by all followers. */
 
-import { rankOfTrigger, type TriggerFields } from "../../exchange/types/markets/trigger_change.ts";
 import type { TransactionReceipt } from "../../types/application.ts";
 import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -12,6 +11,7 @@ import { type Certificate, certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
 import { declarationsOf } from "../modules/declarations.ts";
 import { type HostedModule, type TopicEvent, triggersOf, untilLoad } from "../modules/interface.ts";
+import type { TriggerEvent } from "../orders/interface.ts";
 import type { NodeCore, StoredBlock } from "../rpc/core.ts";
 import { summaryJson } from "../rpc/routes/chain.ts";
 import { createReadAhead } from "./read_ahead.ts";
@@ -90,7 +90,7 @@ export function createEventSource(core: NodeCore, modules: readonly HostedModule
       const ofModules = moduleTypes()
         .filter((type) => types.includes(type))
         .flatMap((type) => events.ofModule(type).filter((event) => isWanted(event, filter)))
-        .concat(triggers.map(triggerEventOf).filter((event) => isWanted(event, filter)));
+        .concat(triggers.map((trigger) => triggerEventOf(height, trigger)).filter((event) => isWanted(event, filter)));
       return [
         ...receipts,
         ...ofModules.sort((left, right) => left.index - right.index),
@@ -102,13 +102,13 @@ export function createEventSource(core: NodeCore, modules: readonly HostedModule
 }
 
 /** OL15: like a receipt it has no id, so a follower that reconnects gets those after its last market event again. */
-const triggerEventOf = (fields: TriggerFields): ModuleEvent => ({
+const triggerEventOf = (height: Height, { owner, rank, fields }: TriggerEvent): ModuleEvent => ({
   type: "trigger",
-  height: fields.height,
+  height,
   json: JSON.stringify(fields),
-  index: rankOfTrigger(fields),
+  index: rank,
   fields,
-  accounts: [fields.owner],
+  accounts: [owner],
 });
 
 function isWanted({ height, index, fields, accounts }: ModuleEvent, { account, filters, after }: EventFilter): boolean {

@@ -15,6 +15,7 @@ import type { Height, TransactionHash } from "../../types/ids.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
 import { PRIORITY_BATCH_MAX } from "../../types/transactions/priority.ts";
 import type { NodeConfig } from "../config/config.ts";
+import type { InputQueue } from "../driver/input_queue.ts";
 import { ADMISSION_LIMITS, INGRESS_LIMITS, PAYLOAD_ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS, SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import { unlessFixed } from "../machine/epochs.ts";
 import type { Machine } from "../machine/machine.ts";
@@ -41,6 +42,34 @@ import { startRemotePool } from "./thread/remote_pool.ts";
 import { createTransactionIngress, type TransactionIngress } from "./transaction_ingress.ts";
 import type { TransactionTracker } from "./transaction_tracker.ts";
 import { weightShareOf } from "./work_rate.ts";
+
+export interface NodeIngress extends NodeBatches {
+  readonly transactions: TransactionIngress;
+  readonly clientBatches: ClientBatches;
+  readonly admissionControl: AdmissionControl;
+}
+
+export function startIngress(parts: {
+  readonly config: NodeConfig;
+  readonly machine: Machine;
+  readonly workers: SignatureWorkers;
+  readonly network: Network;
+  readonly tracker: TransactionTracker;
+  readonly inputs: Pick<InputQueue, "submit">;
+  readonly log: Logger;
+}): NodeIngress {
+  const { config, machine, workers, network, tracker, inputs, log } = parts;
+  const { builder } = machine.ledger.host;
+  const submit = (input: ReplicaInput): void => {
+    inputs.submit(input);
+    if (input.type === "transactions" || input.type === "batch") builder?.onArrival();
+  };
+  const admissionControl = createNodeAdmissionControl(machine, network);
+  const transactions = createNodeIngress({ config, machine, workers, network, tracker, admissionControl, submit });
+  const clientBatches = createNodeClientBatches({ machine, tracker, admissionControl, submit });
+  const batches = createNodeBatchIngress({ config, log, machine, workers, network, ingress: transactions, submit });
+  return { transactions, clientBatches, admissionControl, ...batches };
+}
 
 export function startSignatureWorkers(
   config: NodeConfig,
@@ -74,7 +103,7 @@ const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionL
 const validatorsOf = ({ epochs, validators }: Machine) => (epochs?.machine.validators ?? validators).set.validators;
 const validatorCountOf = (machine: Machine): number => validatorsOf(machine).length;
 
-export function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
+function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
   const { replica } = machine;
   const admissionControlOf = (
     own: Pick<AdmissionControlOptions, "lane" | "limits" | "waiting" | "urgentTotal" | "expectedUrgentPerSecond">,
@@ -120,7 +149,7 @@ function createPriorityAdmission(machine: Machine, workers: SignatureWorkers, pr
   return new PriorityAdmission(checks, roomFor, precheck);
 }
 
-export function createNodeIngress(parts: {
+function createNodeIngress(parts: {
   readonly config: Pick<NodeConfig, "signatures">;
   readonly machine: Machine;
   readonly workers: SignatureWorkers;
@@ -164,7 +193,7 @@ export function createNodeIngress(parts: {
   });
 }
 
-export function createNodeClientBatches(parts: {
+function createNodeClientBatches(parts: {
   readonly machine: Machine;
   readonly tracker: TransactionTracker;
   readonly admissionControl: AdmissionControl;
@@ -184,14 +213,14 @@ export function createNodeClientBatches(parts: {
   });
 }
 
-export interface NodeBatches {
+interface NodeBatches {
   readonly fromBatch: TransactionIngress["fromGossip"];
   /** Wraps a sync client so that it waits for incoming batches before it requests transactions (D11). */
   readonly awaitingBatches: (client: SyncClient) => SyncClient;
   readonly sharedChecks: SharedChecks | undefined;
 }
 
-export function createNodeBatchIngress(parts: {
+function createNodeBatchIngress(parts: {
   readonly config: NodeConfig;
   readonly log: Logger;
   readonly machine: Pick<Machine, "replica" | "identity" | "application">;

@@ -20,9 +20,6 @@ interface NodeParts {
   readonly latest: LatestMessages;
   readonly shutdown: Shutdown;
   readonly log: Pick<Logger, "warn">;
-}
-
-interface NetworkParts {
   readonly network: RenewableNetwork;
   readonly workers: Pick<SignatureWorkers, "silentMs">;
   readonly stateSync: Pick<NodeStateSync, "progress">;
@@ -36,9 +33,8 @@ const FAULT_MESSAGES: Readonly<Record<OwnFault, string>> = {
   noPeers: "it hears no other validator; check its network",
 };
 
-export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void {
-  const { machine, inputs, latest, shutdown } = base;
-  const { network } = parts;
+export function connectRemoteSigner(parts: NodeParts): void {
+  const { machine, inputs, latest, network, shutdown, log } = parts;
   const watch = new FaultWatch();
   let logged: OwnFault | undefined;
   machine.remoteSigner?.connect({
@@ -52,14 +48,14 @@ export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void 
       // RS10: what was signed under another lease is sent again only if the new core asks for it.
       latest.clear();
       return new Promise((resolve) => {
-        network.renew(resolve).then(() => reportLinks(base, network), shutdown.end);
+        network.renew(resolve).then(() => reportLinks({ machine, inputs }, network), shutdown.end);
       });
     },
     report() {
-      const { report, fault, role } = examine(watch, base, parts);
+      const { report, fault, role } = examine(watch, parts);
       // A standby has no connections after each start, and its /ready says so.
       const obstacle = role === "standby" && fault === "noPeers" ? undefined : fault;
-      if (obstacle !== undefined && obstacle !== logged) base.log.warn({ obstacle }, `this node cannot vote: ${FAULT_MESSAGES[obstacle]}`);
+      if (obstacle !== undefined && obstacle !== logged) log.warn({ obstacle }, `this node cannot vote: ${FAULT_MESSAGES[obstacle]}`);
       logged = obstacle;
       return report;
     },
@@ -69,8 +65,7 @@ export function connectRemoteSigner(base: NodeParts, parts: NetworkParts): void 
 
 function examine(
   watch: FaultWatch,
-  { machine, inputs }: NodeParts,
-  { network, workers, stateSync }: NetworkParts,
+  { machine, inputs, network, workers, stateSync }: NodeParts,
 ): { readonly report: NodeReport; readonly fault: OwnFault | undefined; readonly role: NodeRole } {
   const connection = machine.remoteSigner?.connection;
   const { validators, peers } = currentValidators(machine, network.peers);

@@ -1,10 +1,9 @@
 /** OL3, OL8: sends each link the events of its account's orders. Every link has its own position and pace, so nothing is queued and no
  *  height is skipped. A new block is served at once. Longer work, such as catching up, gets a quarter of the thread. */
 
-import { rankOfTrigger, type TriggerFields } from "../../exchange/types/markets/trigger_change.ts";
 import { Height } from "../../types/ids.ts";
 import { startStep } from "../threads/blocked_time.ts";
-import type { EventFeed } from "./interface.ts";
+import type { EventFeed, TriggerEvent } from "./interface.ts";
 import type { Link } from "./link.ts";
 import { writeEvent, writeHeight, writeTrigger } from "./records.ts";
 
@@ -24,9 +23,9 @@ interface Position extends EventFeed {
 }
 
 /** The index of a market event, or the change of a trigger. */
-type OwnEvent = number | TriggerFields;
+type OwnEvent = number | TriggerEvent;
 
-const NO_TRIGGERS: readonly TriggerFields[] = [];
+const NO_TRIGGERS: readonly TriggerEvent[] = [];
 const PACE = { workMs: 4, restFactor: 3 };
 /** Caps the rest, so that a step that the operating system interrupted does not delay all fills. */
 const REST_MS_MAX = 50;
@@ -87,7 +86,7 @@ export function createEventFeeds(executedHeight: () => Height): EventFeeds {
   };
 }
 
-function merged(indices: readonly number[], triggers: readonly TriggerFields[]): readonly OwnEvent[] {
-  const rankOf = (event: OwnEvent): number => (typeof event === "number" ? event : rankOfTrigger(event));
+function merged(indices: readonly number[], triggers: readonly TriggerEvent[]): readonly OwnEvent[] {
+  const rankOf = (event: OwnEvent): number => (typeof event === "number" ? event : event.rank);
   return triggers.length === 0 ? indices : [...indices, ...triggers].sort((left, right) => rankOf(left) - rankOf(right));
 }

@@ -1,7 +1,6 @@
 /** What routes, metrics and modules know of a node's order links. */
 
 import type { WebSocket } from "ws";
-import type { TriggerFields } from "../../exchange/types/markets/trigger_change.ts";
 import type { FeeQuote } from "../../types/fees/routes.ts";
 import type { AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import type { OrderLinkLimits } from "./limits.ts";
@@ -42,7 +41,15 @@ export interface EventFeed {
 }
 
 /** OL15: the changes of triggers in a block, in order: those of one account, or else all. Undefined: the node does not have them. */
-export type TriggersAt = (height: Height, account: AccountId | undefined) => readonly TriggerFields[] | undefined;
+export type TriggersAt = (height: Height, account: AccountId | undefined) => readonly TriggerEvent[] | undefined;
+
+export interface TriggerEvent {
+  readonly owner: AccountId;
+  /** Sorts it among the indices of its block's market events. */
+  readonly rank: number;
+  /** Plain JSON, which the node passes on unread. */
+  readonly fields: Readonly<Record<string, unknown>>;
+}
 
 /** The market events of one block. */
 export interface OrderEvents {

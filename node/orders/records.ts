@@ -1,15 +1,14 @@
 /** Writes the records that a node sends over an order link. types/rpc/order_link.ts has their layouts. */
 
-import { MARKET_EVENT_BYTES } from "../../exchange/types/markets/market_event.ts";
-import type { TriggerFields } from "../../exchange/types/markets/trigger_change.ts";
 import type { Refusal, TransactionReceipt } from "../../types/application.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
+import { MARKET_EVENT_BYTES } from "../../types/markets/root_limits.ts";
 import { ERROR_CODE_FIRST } from "../../types/modules/limits.ts";
 import { HEIGHT_BYTES, HELLO, LANES, NUMBER_BYTES, ORDER_EVENT, PARTY, RECORD_TYPES, RESULT, setLong } from "../../types/rpc/order_link.ts";
 import type { LanePosition, NodeCore } from "../rpc/core.ts";
 import { nameResults } from "../rpc/modules/results.ts";
-import type { OrderEvents } from "./interface.ts";
+import type { OrderEvents, TriggerEvent } from "./interface.ts";
 import type { Link } from "./link.ts";
 
 export interface Result extends Pick<TransactionReceipt, "code" | "operationCodes"> {
@@ -78,8 +77,8 @@ export function writeEvent(link: Link, block: OrderEvents, index: number): void 
   for (const [position, party] of parties.entries()) bytes.set(party, at + ORDER_EVENT.parties + PARTY.bytes * position);
 }
 
-export function writeTrigger(link: Link, change: TriggerFields): void {
-  const json = encoder.encode(JSON.stringify(change));
+export function writeTrigger(link: Link, { fields }: TriggerEvent): void {
+  const json = encoder.encode(JSON.stringify(fields));
   const at = link.begin(RECORD_TYPES.trigger, json.length);
   link.bytes.set(json, at);
 }

@@ -20,17 +20,14 @@ interface NodeParts {
   readonly inputs: InputQueue;
   readonly cleanups: Cleanup[];
   readonly distances: HeightDistances;
+  readonly network: Network;
+  /** These two need state sync themselves, and so are created after it. */
+  readonly syncClient: () => SyncClient;
+  readonly stopDriver: () => Promise<void>;
 }
 
-export function startNodeStateSync(
-  base: NodeParts,
-  {
-    network,
-    syncClient,
-    driving,
-  }: { readonly network: Network; readonly syncClient: () => SyncClient; readonly driving: { stop(): Promise<void> } },
-): NodeStateSync {
-  const { config, machine, log, shutdown, inputs, cleanups, distances } = base;
+export function startNodeStateSync(parts: NodeParts): NodeStateSync {
+  const { config, machine, network, syncClient, log, shutdown, inputs, cleanups, distances } = parts;
   const { store, replica, application, identity } = machine;
   const setAfter = followStoredSets(machine.validators, store);
   const own = (): OwnChain => {
@@ -38,7 +35,7 @@ export function startNodeStateSync(
     return { ...setAfter(finalHeight), finalHeight, checkpointPages, timeMs: Date.now() };
   };
   const onLoaded = async (history: LoadedHistory): Promise<void> => {
-    await driving.stop();
+    await parts.stopDriver();
     // Adopting a snapshot closes the store, so all its readers must stop first.
     await runCleanups(cleanups, log, "store");
     if (isAdoptable(history, own())) await store.adopt(history);

@@ -16,12 +16,7 @@ import {
 } from "../../crypto/hashes.ts";
 import { publicKeysOf, sealKeyFile } from "../../crypto/key_file.ts";
 import { evidenceCodec as bridgeEvidenceCodec } from "../../exchange/modules/bridges/wire/evidence.ts";
-import {
-  marketEventProofCodec,
-  orderProofCodec,
-  receiptProofCodec,
-  subaccountProofCodec,
-} from "../../exchange/types/markets/market_proof.ts";
+import { marketEventProofCodec, orderProofCodec, subaccountProofCodec } from "../../exchange/types/markets/market_proof.ts";
 import { bidCodec, bidSigningBytes, bundleContentCodec, bundleLabelOf, encodeBundle, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
@@ -69,6 +64,7 @@ import { syncResponseCodec } from "../../types/sync/sync.ts";
 import { syncRequestCodec } from "../../types/sync/sync_request.ts";
 import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
+import { receiptProofCodec } from "../../types/transactions/receipt_proof.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
 import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";

@@ -2,13 +2,10 @@
  *  vectors, which is a change of the protocol's published encoding unless a type was extended on purpose. */
 
 import {
-  CONTAINER_DEPTH,
-  HISTORY_DEPTH,
   HOLDINGS_DEPTH,
   type MarketEventProof,
   ORDERS_DEPTH,
   type OrderProof,
-  type ReceiptProof,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
 } from "../../exchange/types/markets/market_proof.ts";
@@ -35,12 +32,13 @@ import {
   View,
 } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets/parameters.ts";
-import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../../types/markets/root_limits.ts";
+import { CONTAINER_DEPTH, EVENTS_DEPTH, HISTORY_DEPTH, RECEIPTS_DEPTH } from "../../types/markets/root_limits.ts";
 import type { Message } from "../../types/message.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
+import type { ReceiptProof } from "../../types/transactions/receipt_proof.ts";
 import {
   OPERATION_FLAG_LINKED,
   OPERATION_KINDS,

@@ -21,3 +21,6 @@ export const markets = defineModule({
     codes: MARKET_CODES,
   },
 });
+
+/** The id of the module that guards the venue's powers. The ledger asks it for the guardian, on behalf of a module that issues assets. */
+export const VENUE_MODULE_ID = 5;

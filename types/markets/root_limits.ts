@@ -10,3 +10,11 @@ export const SHARDS_DEPTH = 4;
 export const EVENTS_DEPTH = 24;
 /** log2 of the most receipts of one height. */
 export const RECEIPTS_DEPTH = 15;
+/** log2 of the most heights in the list that commits to each height's events and receipts. */
+export const HISTORY_DEPTH = 40;
+/** The state is a container of eight fields, and so are the markets within it. */
+export const CONTAINER_DEPTH = 3;
+/** Field positions in the state. */
+export const STATE_FIELDS = { assets: 3, markets: 6, history: 7 } as const;
+/** A leaf of a height's tree of market events (X58). */
+export const MARKET_EVENT_BYTES = 64;

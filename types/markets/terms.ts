@@ -83,3 +83,12 @@ export interface Subaccount extends SubaccountId {
   /** X78: the first height whose events mean it by its slot. Version 1 does not record it. */
   readonly fromHeight?: number;
 }
+
+/** What a block builder reads of the markets, after the last executed block. */
+export interface MarketsView {
+  assets(): readonly MarketAsset[];
+  market(market: number): Market | undefined;
+  /** At most `depth` prices of each side. */
+  book(query: { readonly market: number; readonly depth: number }): Book | undefined;
+  subaccount(id: SubaccountId): Subaccount | undefined;
+}

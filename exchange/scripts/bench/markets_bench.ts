@@ -22,12 +22,13 @@ import {
   ORDER_OPTIONS,
 } from "../../../types/markets/market_operation.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/parameters.ts";
+import { MARKET_EVENT_BYTES } from "../../../types/markets/root_limits.ts";
 import { FIRST_RULES } from "../../../types/protocol_rules.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { buildTransaction, OPERATION_BYTES, type Operation } from "../../../types/transactions/transaction.ts";
 import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
 import { marketsWithLimits } from "../../modules/markets/state/index.ts";
-import { MARKET_EVENT_BYTES, MARKET_EVENT_TYPES } from "../../types/markets/market_event.ts";
+import { MARKET_EVENT_TYPES } from "../../types/markets/market_event.ts";
 
 /** Microseconds of CPU per operation, or per fill for the fill figures. */
 export interface MarketsFigures {

@@ -3,17 +3,14 @@
 import fc from "fast-check";
 import { bytesOf, record } from "../../../test/support/arbitraries.ts";
 import { Height } from "../../../types/ids.ts";
-import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../../../types/markets/root_limits.ts";
-import { MARKET_EVENT_BYTES } from "../../types/markets/market_event.ts";
+import { CONTAINER_DEPTH, EVENTS_DEPTH, HISTORY_DEPTH, MARKET_EVENT_BYTES, RECEIPTS_DEPTH } from "../../../types/markets/root_limits.ts";
+import type { ReceiptProof } from "../../../types/transactions/receipt_proof.ts";
 import {
-  CONTAINER_DEPTH,
-  HISTORY_DEPTH,
   HOLDINGS_DEPTH,
   type MarketEventProof,
   ORDERS_DEPTH,
   type OrderProof,
   type ProvenLeaf,
-  type ReceiptProof,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
 } from "../../types/markets/market_proof.ts";

@@ -12,14 +12,9 @@ import {
   MARKET_OPERATION_KINDS,
   type MarketOperation,
 } from "../../../types/markets/market_operation.ts";
+import { MARKET_EVENT_BYTES } from "../../../types/markets/root_limits.ts";
 import { MARKET_STATES } from "../../../types/markets/terms.ts";
-import {
-  decodeMarketEvents,
-  encodeMarketEvent,
-  GONE_REASONS,
-  MARKET_EVENT_BYTES,
-  type MarketEvent,
-} from "../../types/markets/market_event.ts";
+import { decodeMarketEvents, encodeMarketEvent, GONE_REASONS, type MarketEvent } from "../../types/markets/market_event.ts";
 import { quoteOfOrderId, quoteOrderId } from "../../types/markets/markets.ts";
 
 const uint = (bits: number): fc.Arbitrary<number> => integersFrom(0, 2 ** bits - 1);

@@ -1,9 +1,8 @@
 /** What happened in the markets of a block, 64 bytes an event (X58), in the order in which it happened. The ledger writes the words; everybody
  *  else reads and writes events here. Subaccounts are named by their slot in the state. */
 
+import { MARKET_EVENT_BYTES } from "../../../types/markets/root_limits.ts";
 import { MARKET_STATES, type MarketState, type Side } from "../../../types/markets/terms.ts";
-
-export const MARKET_EVENT_BYTES = 64;
 
 export const MARKET_EVENT_TYPES = { fill: 1, rested: 2, gone: 3, market: 4 } as const;
 

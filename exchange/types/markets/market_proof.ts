@@ -7,18 +7,14 @@
 
 import { type Codec, defineCodec, ssz } from "../../../types/codec.ts";
 import { Height } from "../../../types/ids.ts";
-import { EVENTS_DEPTH, RECEIPTS_DEPTH, SHARDS_DEPTH } from "../../../types/markets/root_limits.ts";
-import { MARKET_EVENT_BYTES } from "./market_event.ts";
+import { CONTAINER_DEPTH, EVENTS_DEPTH, HISTORY_DEPTH, MARKET_EVENT_BYTES, SHARDS_DEPTH } from "../../../types/markets/root_limits.ts";
 
 /** log2 of the most entries in each list. */
-export const HISTORY_DEPTH = 40;
 export const SUBACCOUNTS_DEPTH = 26;
 export const HOLDINGS_DEPTH = 28;
 export const ORDERS_DEPTH = 22;
-/** Field positions in the two containers. */
-export const STATE_FIELDS = { assets: 3, markets: 6, history: 7 } as const;
+/** Field positions in the container of the markets. */
 export const MARKET_FIELDS = { assets: 0, markets: 1, subaccounts: 2, holdings: 3, orders: 4, shards: 7 } as const;
-export const CONTAINER_DEPTH = 3;
 /** The siblings from a table of the hub to the state root, and from one of another shard (SH12). */
 export const HUB_PATH = 2 * CONTAINER_DEPTH;
 const SHARD_PATH = HUB_PATH + SHARDS_DEPTH + CONTAINER_DEPTH;
@@ -27,7 +23,6 @@ const arePaths = (one: readonly unknown[], other: readonly unknown[]): boolean =
 
 const RECORD_BYTES = 128;
 const HOLDINGS_MAX = 1_024;
-const OPERATION_CODES_MAX = 1_024;
 
 export interface MarketEventProof {
   readonly height: Height;
@@ -43,18 +38,6 @@ export interface MarketEventProof {
   readonly historyCount: number;
   readonly historySiblings: readonly Uint8Array[];
   readonly stateSiblings: readonly Uint8Array[];
-}
-
-export interface ReceiptProof extends Pick<MarketEventProof, "height" | "historyCount" | "historySiblings" | "stateSiblings"> {
-  /** In the order of execution, from 0. */
-  readonly index: number;
-  readonly code: number;
-  /** One byte for each operation. */
-  readonly operationCodes: Uint8Array;
-  readonly receiptCount: number;
-  readonly receiptSiblings: readonly Uint8Array[];
-  /** The other half of the height's entry. */
-  readonly eventsRoot: Uint8Array;
 }
 
 export interface ProvenLeaf {
@@ -113,39 +96,6 @@ export const marketEventProofCodec: Codec<MarketEventProof> = defineCodec({
     const lengths = [eventSiblings.length, historySiblings.length, stateSiblings.length];
     const isWhole = lengths.join() === [EVENTS_DEPTH, HISTORY_DEPTH, CONTAINER_DEPTH].join();
     return isWhole && index < eventCount && height < historyCount ? { ...value, height: Height.of(height) } : undefined;
-  },
-});
-
-export const receiptProofCodec: Codec<ReceiptProof> = defineCodec({
-  name: "ReceiptProof",
-  version: 1,
-  type: ssz.container(
-    {
-      height: ssz.uint64,
-      index: ssz.uint32,
-      code: ssz.uint16,
-      operationCodes: ssz.byteList(OPERATION_CODES_MAX),
-      receiptCount: ssz.uint32,
-      receiptSiblings: hashes(RECEIPTS_DEPTH),
-      eventsRoot: ssz.bytes(32),
-      historyCount: ssz.uint64,
-      historySiblings: hashes(HISTORY_DEPTH),
-      stateSiblings: hashes(CONTAINER_DEPTH),
-    },
-    "ReceiptProof",
-  ),
-  bytesMax: 4_096,
-  toSsz: (proof: ReceiptProof) => ({
-    ...proof,
-    receiptSiblings: [...proof.receiptSiblings],
-    historySiblings: [...proof.historySiblings],
-    stateSiblings: [...proof.stateSiblings],
-  }),
-  fromSsz(value) {
-    const { index, receiptCount, height, historyCount, receiptSiblings, historySiblings, stateSiblings } = value;
-    const lengths = [receiptSiblings.length, historySiblings.length, stateSiblings.length];
-    const isWhole = lengths.join() === [RECEIPTS_DEPTH, HISTORY_DEPTH, CONTAINER_DEPTH].join();
-    return isWhole && index < receiptCount && height < historyCount ? { ...value, height: Height.of(height) } : undefined;
   },
 });
 

@@ -2,17 +2,7 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import type { MarketParameters } from "../../../types/markets/parameters.ts";
-import type {
-  AgentRights,
-  Book,
-  BookLevel,
-  Holding,
-  Market,
-  MarketAsset,
-  Side,
-  Subaccount,
-  SubaccountId,
-} from "../../../types/markets/terms.ts";
+import type { AgentRights, BookLevel, Holding, Market, MarketsView, Side, SubaccountId } from "../../../types/markets/terms.ts";
 
 /** Stands for all markets where an operation names one. */
 export const ALL_MARKETS = 2 ** 32 - 1;
@@ -96,24 +86,19 @@ export interface Sharding {
 }
 
 /** Reads of the state after the last executed block. They cover all shards, but a subaccount's holdings are those on the hub. */
-export interface MarketsReader {
+export interface MarketsReader extends MarketsView {
   /** Undefined on a chain with one shard. */
   readonly sharding?: Sharding | undefined;
   /** The version of the markets that the chain runs (X72). */
   readonly version: number;
   readonly parameters: MarketParameters;
-  assets(): readonly MarketAsset[];
   markets(): readonly Market[];
-  market(market: number): Market | undefined;
   /** For a block at this time. Undefined: there is no such market, or the chain runs version 1. */
   conditions(query: { readonly market: number; readonly timeMs: number }): MarketConditions | undefined;
   /** The markets that the last block halted. */
   halts(): readonly MarketHalt[];
-  /** At most `depth` prices of each side. */
-  book(query: { readonly market: number; readonly depth: number }): Book | undefined;
   /** X61: visits the levels that the last executed block changed, some more than once. One that is empty now has size 0. */
   forEachChangedLevel(visit: (market: number, isSell: boolean, level: BookLevel) => void): void;
-  subaccount(id: SubaccountId): Subaccount | undefined;
   /** The subaccount that events mean by this slot. A closed one still resolves until the next block. */
   subaccountAt(slot: number): SubaccountId | undefined;
   holding(query: SubaccountId & { readonly asset: number }): Holding | undefined;

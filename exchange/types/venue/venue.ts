@@ -1,7 +1,7 @@
 /** The declaration of the venue module: keys with a threshold, a guardian, and announcements that wait (exchange/modules/venue/SPEC.md). It stands
  *  here because the SDK uses it too. */
 
-import { markets } from "../../../types/markets/declaration.ts";
+import { markets, VENUE_MODULE_ID } from "../../../types/markets/declaration.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { type InferShape, t } from "../../../types/schema/index.ts";
 
@@ -29,7 +29,7 @@ const announcement = t.indexed(t.u32);
 
 /** The module that guards the venue's powers. `venue` of the SDK wraps it in symbols and decimals. */
 export const venue = defineModule({
-  id: 5,
+  id: VENUE_MODULE_ID,
   name: "venue",
   version: 2,
   added: {

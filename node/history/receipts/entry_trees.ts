@@ -1,10 +1,10 @@
 /** X59: computes Merkle paths for one event or receipt of a block, and for one entry of the list that has an entry for each height. */
 
 import { hashPair, sha256 } from "../../../crypto/hashes.ts";
-import { HISTORY_DEPTH } from "../../../exchange/types/markets/market_proof.ts";
 import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
 import { KEPT_LEVELS, type ReceiptFile, type RecordedBlock } from "../../../storage/indexes/receipt_file.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import { HISTORY_DEPTH } from "../../../types/markets/root_limits.ts";
 
 type Node = Uint8Array;
 

@@ -1,6 +1,5 @@
 /** X60: computes the Merkle path of a receipt from the file of the receipt history. */
 
-import type { ReceiptProof } from "../../../exchange/types/markets/market_proof.ts";
 import { receiptPairs, rootOfPairs } from "../../../ledger/tables/merkle_list.ts";
 import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
 import type { ReceiptFile, RecordedBlock } from "../../../storage/indexes/receipt_file.ts";
@@ -9,6 +8,7 @@ import { bytesEqual } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { Height } from "../../../types/ids.ts";
 import { RECEIPTS_DEPTH } from "../../../types/markets/root_limits.ts";
+import type { ReceiptProof } from "../../../types/transactions/receipt_proof.ts";
 import { siblingsOfEntry, siblingsOfPair, withRecentNodes } from "./entry_trees.ts";
 
 type InHistory = Pick<ReceiptProof, "height" | "historyCount" | "historySiblings">;

@@ -1,12 +1,12 @@
 /** X60: responds with a receipt's Merkle path to a state root that the validators certified. */
 
-import { receiptProofCodec } from "../../../exchange/types/markets/market_proof.ts";
 import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { Height } from "../../../types/ids.ts";
 import type { resultProofRoute } from "../../../types/rpc/receipt_proof.ts";
 import type { InputOf } from "../../../types/rpc/route.ts";
 import { NOT_FINAL_MESSAGE } from "../../../types/rpc/transactions.ts";
 import type { FastChoice } from "../../../types/rpc/values.ts";
+import { receiptProofCodec } from "../../../types/transactions/receipt_proof.ts";
 import type { CertifiedState } from "../../modules/service.ts";
 import type { NodeCore } from "../../rpc/core.ts";
 import { absent, busy, failureResponse, notFound } from "../../rpc/http/errors.ts";

@@ -5,6 +5,7 @@ import { MARGIN_FILE, MARGIN_REWINDING } from "./history_store.ts";
 import { type AssetTotals, type Contract, queryMargin } from "./queries.ts";
 import { marginRoutes, marginTopics } from "./routes.ts";
 import { type MarginNodeService, startMargin } from "./service.ts";
+import { triggerEventOf } from "./trigger_log.ts";
 
 const GAUGES: readonly (readonly [name: string, help: string, read: (contract: Contract) => number])[] = [
   [
@@ -49,7 +50,10 @@ export const node: NodeModule<MarginNodeService> = {
   recorded: { isDue: ({ modules }) => modules.some(({ name }) => name === "margin"), rewinding: MARGIN_REWINDING },
   routes: marginRoutes,
   topics: marginTopics,
-  triggerEvents: ({ triggers: { at, first }, history }) => ({ at, first: () => Math.min(first, history?.call.heights.first ?? first) }),
+  triggerEvents: ({ triggers: { at, first }, history }) => ({
+    at: (height, account) => at(height, account)?.map(triggerEventOf),
+    first: () => Math.min(first, history?.call.heights.first ?? first),
+  }),
   addMetrics({ gauge, counter }, { core }) {
     for (const [name, help, read] of GAUGES) {
       const samples = () =>

@@ -2,13 +2,13 @@
  *  history. A block is decoded only when somebody asks for it. */
 
 import type { LedgerReader } from "../../../../node/modules/service.ts";
-import type { TriggersAt } from "../../../../node/orders/interface.ts";
+import type { TriggerEvent } from "../../../../node/orders/interface.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../../types/application.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { AccountId, Height, TimestampMs } from "../../../../types/ids.ts";
 import type { ModuleEvent } from "../../../../types/modules/event.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../../types/markets/history_routes.ts";
-import type { TriggerFields } from "../../../types/markets/trigger_change.ts";
+import { rankOfTrigger, type TriggerFields } from "../../../types/markets/trigger_change.ts";
 import { margin } from "../api.ts";
 import { activeMarginOf } from "./block_notes.ts";
 
@@ -73,7 +73,8 @@ export class TriggerLog {
     this.#recent.set(height, { height, timeMs, payloads });
   }
 
-  readonly at: TriggersAt = (height, account) => {
+  /** Those of one account, or else all. Undefined: the node does not have them. */
+  readonly at = (height: Height, account: AccountId | undefined): readonly TriggerFields[] | undefined => {
     this.#skipTo(this.#ledger.height);
     const block = height >= this.#first ? this.#recent.get(height) : this.#read(height);
     if (block === undefined) return height >= this.#first ? NONE : undefined;
@@ -98,6 +99,8 @@ export class TriggerLog {
     return this.#lastRead;
   }
 }
+
+export const triggerEventOf = (fields: TriggerFields): TriggerEvent => ({ owner: fields.owner, rank: rankOfTrigger(fields), fields });
 
 export function updatePayloadsOf(events: readonly ModuleEvent[]): Uint8Array {
   const updates = events.filter(({ module, event }) => module === margin.id && event === triggerUpdated.number);

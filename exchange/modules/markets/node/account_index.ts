@@ -4,7 +4,8 @@
 import { hash } from "node:crypto";
 import type { HistoryRanges } from "../../../../storage/indexes/history_ranges.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { EVENT, MARKET_EVENT_BYTES, MARKET_EVENT_TYPES } from "../../../types/markets/market_event.ts";
+import { MARKET_EVENT_BYTES } from "../../../../types/markets/root_limits.ts";
+import { EVENT, MARKET_EVENT_TYPES } from "../../../types/markets/market_event.ts";
 import { ORDER_ID_MAX, SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import type { MarketBlock } from "./event_store.ts";
 import { EVENTS_MAX, type EventIndex, type IndexOptions, keyOfOrder, startEventIndex } from "./order_index.ts";

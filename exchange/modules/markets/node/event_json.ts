@@ -1,16 +1,10 @@
 /** Market events in the JSON form of responses and streams, which names subaccounts by owner and number, and quotes by their layer. */
 
 import type { AccountId } from "../../../../types/ids.ts";
+import { MARKET_EVENT_BYTES } from "../../../../types/markets/root_limits.ts";
 import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { Infer } from "../../../../types/schema/index.ts";
-import {
-  decodeMarketEvents,
-  EVENT,
-  type FillParty,
-  MARKET_EVENT_BYTES,
-  MARKET_EVENT_TYPES,
-  type MarketEvent,
-} from "../../../types/markets/market_event.ts";
+import { decodeMarketEvents, EVENT, type FillParty, MARKET_EVENT_TYPES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { quoteOfOrderId } from "../../../types/markets/markets.ts";
 import type { fill, marketEvent } from "../../../types/markets/routes.ts";
 import type { PlacedEvent } from "./event_scan.ts";

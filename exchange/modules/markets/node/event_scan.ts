@@ -1,12 +1,7 @@
 /** Scans a block's events without decoding them. Most are about quotes, and decoding one costs more than the ledger took to make it. */
 
-import {
-  decodeMarketEvents,
-  EVENT,
-  MARKET_EVENT_BYTES,
-  MARKET_EVENT_TYPES,
-  type MarketEvent,
-} from "../../../types/markets/market_event.ts";
+import { MARKET_EVENT_BYTES } from "../../../../types/markets/root_limits.ts";
+import { decodeMarketEvents, EVENT, MARKET_EVENT_TYPES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 
 /** The slots of all subaccounts that the events name. */

@@ -3,9 +3,9 @@
 import { siblingsOfPair } from "../../../../node/history/receipts/entry_trees.ts";
 import { createReceiptProver, type ReceiptProver } from "../../../../node/history/receipts/prover.ts";
 import { type AccountId, Height } from "../../../../types/ids.ts";
-import { EVENTS_DEPTH } from "../../../../types/markets/root_limits.ts";
+import { EVENTS_DEPTH, MARKET_EVENT_BYTES } from "../../../../types/markets/root_limits.ts";
 import type { EventPosition } from "../../../../types/rpc/values.ts";
-import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
+import type { MarketEvent } from "../../../types/markets/market_event.ts";
 import type { MarketEventProof } from "../../../types/markets/market_proof.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { fillsFromEnd, ownersOf, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";

@@ -9,6 +9,7 @@ import { ZERO_ROOTS } from "../../../../ledger/tables/pair_hasher.ts";
 import { idWords } from "../../../../ledger/tables/record_layout.ts";
 import type { FrozenTable } from "../../../../ledger/tables/record_table.ts";
 import { Height } from "../../../../types/ids.ts";
+import { STATE_FIELDS } from "../../../../types/markets/root_limits.ts";
 import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { WholeTable } from "../../../../types/modules/table_proof.ts";
 import {
@@ -17,7 +18,6 @@ import {
   ORDERS_DEPTH,
   type OrderProof,
   type ProvenLeaf,
-  STATE_FIELDS,
   SUBACCOUNTS_DEPTH,
   type SubaccountProof,
 } from "../../../types/markets/market_proof.ts";

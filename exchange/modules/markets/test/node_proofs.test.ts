@@ -10,7 +10,8 @@ import { appOf, BLOCK_HASH, call, fakeCore, HASH, judges, type NodeChange } from
 import { hashesOf } from "../../../../types/collections/hash_column.ts";
 import { Height } from "../../../../types/ids.ts";
 import { ReceiptColumn } from "../../../../types/transactions/receipt_column.ts";
-import { orderProofCodec, receiptProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
+import { receiptProofCodec } from "../../../../types/transactions/receipt_proof.ts";
+import { orderProofCodec, SUBACCOUNTS_DEPTH, subaccountProofCodec } from "../../../types/markets/market_proof.ts";
 import { cancel, DAVE, MarketFixture } from "./market_fixture.ts";
 import { genesis, place, TradedNode } from "./traded_node.ts";
 
