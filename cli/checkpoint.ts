@@ -3,7 +3,6 @@
 import type { Command } from "commander";
 import type { Checkpoint } from "../client/index.ts";
 import { CommandFailure } from "../command/failure.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { type JsonChoice, printResult } from "../command/result.ts";
 import { fetchAs, type NodeChoice, nameOf, nodeOption } from "../command/sdk/node_option.ts";
 import { extendBoundariesHash, NO_BOUNDARIES } from "../crypto/boundary.ts";
@@ -21,7 +20,6 @@ const membersSchema = select(membersRoute.response, ["epoch", "validatorSetHash"
 export function addCheckpoint(program: Command): void {
   program
     .command("checkpoint")
-    .helpGroup(HELP_GROUPS.venue)
     .description("Print the newest final block of a node that you trust, as the checkpoint for the configuration of a new node.")
     .option("--client", "print the validator set and the time instead, for a light client or a gateway")
     .addOption(nodeOption())

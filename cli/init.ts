@@ -17,7 +17,6 @@ import { basename, join, resolve } from "node:path";
 import process from "node:process";
 import { type Command, Option } from "commander";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { PACKAGE_ROOT } from "../command/module_file.ts";
 import { PROJECT_ROOT } from "../command/paths.ts";
 import { printResult } from "../command/result.ts";
@@ -47,8 +46,6 @@ const TSCONFIG = {
 export function addInit(program: Command): void {
   program
     .command("init [directory]")
-    .helpGroup(HELP_GROUPS.application)
-    .summary("create a project with an application of your own, or with a venue")
     .description("create a project with an application of your own, or with a venue")
     .option("--bots", "write a market maker and a backstop for perpetuals instead")
     .addOption(new Option("--rollup", "write a rollup that follows a namespace instead").conflicts("bots"))

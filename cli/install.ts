@@ -4,7 +4,6 @@ import { existsSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import type { Command } from "commander";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../command/failure.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { installCommandOf, isInstalled, PEERS, type Peer, peersFolder, peersOf } from "../command/peers.ts";
 import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
 import type { Ending } from "../command/sdk/commands.ts";
@@ -32,7 +31,6 @@ type Modules = readonly { readonly id: number }[];
 export function addInstall(program: Command, ending: Ending): void {
   program
     .command("install")
-    .helpGroup(HELP_GROUPS.venue)
     .description(
       "Install the optional packages that a chain or a command needs, in their pinned versions and without install scripts. Without arguments, list them.",
     )

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
-import { accountFromSeed, generateSeed } from "../client/index.ts";
+import { accountFromSeed, generateSeed } from "../client/keys.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
 import { type JsonChoice, printResult } from "../command/result.ts";
 import { assert } from "../types/assert.ts";

@@ -49,7 +49,7 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "validator",
     purpose: "run a validator or full node, or change the validator set",
-    group: HELP_GROUPS.venue,
+    group: HELP_GROUPS.validators,
     listing: "line",
     before: [],
     options: async () => (await import("../node/operator/command_line.ts")).RUN_OPTIONS,
@@ -58,7 +58,7 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "genesis",
     purpose: "create a genesis from the validators' public keys",
-    group: HELP_GROUPS.venue,
+    group: HELP_GROUPS.validators,
     listing: "name",
     before: ["genesis"],
     options: async () => (await import("../node/operator/command_line.ts")).GENESIS_OPTIONS,
@@ -67,7 +67,7 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "signer",
     purpose: "run a validator's remote signer, or move its keys",
-    group: HELP_GROUPS.venue,
+    group: HELP_GROUPS.validators,
     listing: "name",
     before: [],
     options: async () => (await import("../node/signer/options.ts")).ALL_OPTIONS,
@@ -76,7 +76,7 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "builder",
     purpose: "run or register a block builder",
-    group: HELP_GROUPS.venue,
+    group: HELP_GROUPS.validators,
     listing: "name",
     before: [],
     options: async () => (await import("../node/builder/command_line.ts")).RUN_OPTIONS,

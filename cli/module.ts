@@ -6,7 +6,6 @@ import { isNotFound, lacksRoute } from "../client/http.ts";
 import type { Client, TableClient } from "../client/index.ts";
 import { createRouteCaller } from "../client/route_caller.ts";
 import { CommandFailure, usageFailure } from "../command/failure.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { asksForHelp, wrapped } from "../command/options.ts";
 import { chooseFormat, formatTable, type JsonChoice, printResult } from "../command/result.ts";
 import { clientOf, executed, orFail, printable, succeeded, type TrustChoice, withTrustOptions } from "../command/sdk/client.ts";
@@ -27,8 +26,6 @@ interface ModuleOptions extends TrustChoice, JsonChoice {}
 
 export function addModule(program: Command, ending: Ending): void {
   withTrustOptions(program.command("module"))
-    .helpGroup(HELP_GROUPS.application)
-    .summary("list the chain's modules, and call them")
     .description(
       "List the chain's modules, send their operations, read their tables and events, and run their queries. With --text, a pipe gets what a terminal gets.",
     )

@@ -2,7 +2,6 @@
 
 import { type Command, Option } from "commander";
 import { FINALITY_OPTION } from "../command/finality_option.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { withOptions } from "../command/options.ts";
 import { REVISION_OPTION } from "../command/revision_option.ts";
 import type { Ending } from "../command/sdk/commands.ts";
@@ -11,11 +10,7 @@ import { ENGINE_NAMES, TARGET_OPTIONS } from "../testnet/export/options.ts";
 import type { InitOptions } from "./network_init.ts";
 
 export function addNetwork(program: Command, ending: Ending): void {
-  const network = program
-    .command("network")
-    .helpGroup(HELP_GROUPS.venue)
-    .summary("create the keys, genesis and configurations of a new network")
-    .description("create the keys, genesis and configurations of a new network");
+  const network = program.command("network").description("create the keys, genesis and configurations of a new network");
   const init = network
     .command("init")
     .summary("write one folder for each host")

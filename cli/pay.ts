@@ -5,17 +5,28 @@ import type { Command } from "commander";
 import type { Receipt } from "../client/index.ts";
 import { EXIT_CODES, usageFailure } from "../command/failure.ts";
 import { integerOf } from "../command/options.ts";
-import { formatTable, printResult } from "../command/result.ts";
+import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
 import { amountFieldsOf } from "../command/sdk/amount_fields.ts";
-import { clientOf, executed, orFail, printable, withTrustOptions } from "../command/sdk/client.ts";
+import { clientOf, executed, orFail, printable, type TrustChoice, withTrustOptions } from "../command/sdk/client.ts";
 import type { Ending } from "../command/sdk/commands.ts";
 import { warn } from "../command/sdk/outcome.ts";
-import { fromOption, readSigner, resolveAccount } from "../command/sdk/testnet_account.ts";
-import { type PacketChoice, withPacketOptions } from "../exchange/modules/bridges/commands/options.ts";
-import { payOverBridge } from "../exchange/modules/bridges/commands/packets.ts";
+import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../command/sdk/testnet_account.ts";
+import type { AccountId } from "../types/ids.ts";
 
-interface PayOptions extends Omit<PacketChoice, "bridge"> {
+/** What `--bridge` needs of the module that has bridges. */
+export interface BridgePayments {
+  readonly withOptions: (command: Command) => Command;
+  /** Returns the exit code. */
+  readonly pay: (
+    payment: { readonly to: AccountId; readonly amount: string | bigint; readonly asset: string | undefined },
+    options: PayOptions & { readonly bridge: string },
+  ) => Promise<number>;
+}
+
+interface PayOptions extends TrustChoice, SignerChoice, JsonChoice {
   readonly bridge?: string;
+  readonly valid?: string;
+  readonly wait?: string;
   readonly to: string;
   readonly amount?: string;
   readonly asset?: string;
@@ -25,11 +36,9 @@ interface PayOptions extends Omit<PacketChoice, "bridge"> {
   readonly prove?: true;
 }
 
-export function addPay(program: Command, ending: Ending): void {
+export function addPay(program: Command, ending: Ending, bridges: BridgePayments): void {
   const command = program
     .command("pay")
-    .alias("tx")
-    .summary("pay an account")
     .description("pay an account, and wait until the payment is executed; in its JSON, `paid` is what a builder paid for the block")
     .argument("[amount]", "a decimal in whole units, such as 12.50")
     .argument("[asset]", "a symbol such as USD, or an asset's number; default: the chain's fee asset")
@@ -46,9 +55,9 @@ export function addPay(program: Command, ending: Ending): void {
     .option("--sealed", "encrypt the payment, so that nobody can read it before its position is final")
     .option("--prove", "wait a few more blocks, until the validators have certified the result")
     .option("--bridge <name>", "pay an account of the chain at the other end of this bridge, and wait for the proven result");
-  withTrustOptions(withPacketOptions(command)).action(
+  withTrustOptions(bridges.withOptions(command)).action(
     async (amount: string | undefined, asset: string | undefined, options: PayOptions) => {
-      ending.exitCode = await pay({ amount, asset }, options);
+      ending.exitCode = await pay({ amount, asset }, options, bridges);
     },
   );
 }
@@ -56,6 +65,7 @@ export function addPay(program: Command, ending: Ending): void {
 async function pay(
   words: { readonly amount: string | undefined; readonly asset: string | undefined },
   options: PayOptions,
+  bridges: BridgePayments,
 ): Promise<number> {
   const amount = amountOf(words.amount, options);
   if (words.asset !== undefined && options.asset !== undefined)
@@ -64,7 +74,7 @@ async function pay(
   const reference = integerOf(options.reference, { name: "--reference", min: 1, max: Number.MAX_SAFE_INTEGER, fallback: 0 }) || undefined;
   const to = await resolveAccount(options.to, { name: "--to", node: options.node });
   if (options.bridge !== undefined && reference !== undefined) throw usageFailure("a payment over a bridge carries no --reference");
-  if (options.bridge !== undefined) return payOverBridge({ to, amount, asset }, { ...options, bridge: options.bridge });
+  if (options.bridge !== undefined) return bridges.pay({ to, amount, asset }, { ...options, bridge: options.bridge });
   if ((options.valid ?? options.wait) !== undefined) throw usageFailure("--valid and --wait are for a payment with --bridge");
   const client = clientOf(options, await readSigner(options));
   const what =

@@ -2,11 +2,12 @@
 
 import process from "node:process";
 import tab from "@bomb.sh/tab/commander";
-import { Command, CommanderError, Option } from "commander";
+import { Command, CommanderError, type Help, Option } from "commander";
 import { EXIT_CODES } from "../command/failure.ts";
 import { HELP_GROUPS } from "../command/help_groups.ts";
 import {
   examplesText,
+  HELP_COLUMNS_MAX,
   helpWidthOf,
   type OptionTable,
   TEXT_OPTION,
@@ -16,43 +17,21 @@ import {
 } from "../command/options.ts";
 import { manualPath } from "../command/paths.ts";
 import { chooseFormat } from "../command/result.ts";
-import { addTable, type Ending, examplesOf, loadCommands, type ModuleCommands } from "../command/sdk/commands.ts";
-import { findNode } from "../command/sdk/node_option.ts";
-import { addFix } from "../exchange/cli/fix.ts";
-import { HYPERLIQUID_COMMANDS } from "../exchange/cli/hyperliquid.ts";
-import { INDEX_COMMANDS } from "../exchange/cli/indexer.ts";
-import { MAKER_COMMANDS } from "../exchange/cli/maker.ts";
-import { addRoles } from "../exchange/cli/roles.ts";
-import { addSite } from "../exchange/cli/site.ts";
-import { MODULES } from "../modules/index.ts";
+import { addTable, type Ending, examplesOf } from "../command/sdk/commands.ts";
 import { softwareVersion } from "../node/rpc/software.ts";
-import { addBalance } from "./balance.ts";
-import { addCheckpoint } from "./checkpoint.ts";
+import { COMMANDS, type ListedCommand, type LoadedCommands, loadListed } from "./commands.ts";
 import { EXAMPLES } from "./examples.ts";
-import { addFaucet } from "./faucet.ts";
-import { addInit } from "./init.ts";
-import { addInstall } from "./install.ts";
-import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
-import { addModule } from "./module.ts";
-import { addNetwork } from "./network.ts";
-import { addPay } from "./pay.ts";
-import { addQuery } from "./query.ts";
-import { addStore } from "./store.ts";
-import { addUpgrade } from "./upgrade.ts";
-import { addWatch } from "./watch.ts";
-import { addWhy } from "./why.ts";
 
 export async function runProgram(args: readonly string[]): Promise<number> {
   const ending: Ending = { exitCode: EXIT_CODES.ok };
   // Only shell completion needs these options, and loading them is slow.
   const options = args[0] === "complete" ? await Promise.all(LARGE_COMMANDS.map((command) => command.options())) : [];
   try {
-    const modules = await loadCommands(MODULES);
-    const program = createProgram(ending, options, modules);
+    const program = createProgram(ending, options, await loadListed(commandsNamedBy(args)));
     await program
       .hook("preAction", (_, command) => chooseFormat(command.opts()))
-      .hook("preAction", (_, command) => findNode(command))
+      .hook("preAction", async (_, command) => (await import("../command/sdk/node_option.ts")).findNode(command))
       .parseAsync(lineOf(args, program), { from: "user" });
   } catch (error) {
     // Commander has already printed the error, or the requested output.
@@ -62,45 +41,35 @@ export async function runProgram(args: readonly string[]): Promise<number> {
   return ending.exitCode;
 }
 
-/** `options` are those of the large commands, in their order. */
-export function createProgram(ending: Ending, options: readonly OptionTable[], modules: readonly ModuleCommands[]): Command {
+function commandsNamedBy(args: readonly string[]): readonly ListedCommand[] {
+  const [first, second] = args.filter((word) => !word.startsWith("-"));
+  if (first === "complete") return COMMANDS;
+  const word = first === "help" ? second : first;
+  return COMMANDS.filter(({ name, alias = name }) => word === name || word === alias);
+}
+
+/** `options` are those of the large commands, in their order. A command that is not in `loaded` is only named, for help and suggestions. */
+export function createProgram(ending: Ending, options: readonly OptionTable[], loaded: LoadedCommands): Command {
   const program = new Command("sealstone")
-    .description("A BFT consensus cluster for trading venues. Every command has --help.")
+    .description("A BFT consensus cluster, and an exchange that is built on it. Every command has --help.")
     .version(softwareVersion(), "-V, --version", "print the version")
     .helpOption("-h, --help", "show this help")
     .exitOverride()
     .showHelpAfterError("--help shows what is allowed.");
-  // It comes first in its group, because it is the way in.
-  addNetwork(program, ending);
   // Never run from here: `scripts/sealstone.ts` hands over first. They are named for help, suggestions and completion.
   for (const [index, { name, purpose, group, listing }] of LARGE_COMMANDS.entries()) {
     const command = withOptions(program.command(name).description(purpose).helpGroup(group), options[index] ?? {});
     if (listing === "line") command.summary(purpose);
   }
-  // The default, also for the commands of modules.
-  program.commandsGroup(HELP_GROUPS.trading);
-  const about = "create an account, show its balances, or get test funds";
-  const account = program.command("account").summary(about).description(about);
-  for (const add of [addKeys, addBalance, addFaucet, addRoles]) add(account);
-  for (const add of [addInit, addPay, addModule, addQuery, addWatch, addUpgrade, addWhy, addCheckpoint, addSite, addStore, addInstall])
-    add(program, ending);
-  for (const { table = {}, add } of modules) {
+  for (const { name, alias, group, summary = "" } of COMMANDS) {
+    const { table = {}, add } = loaded.get(name) ?? { table: { [name]: { about: summary } } };
     addTable(program, table, ending);
     add?.(program, ending);
+    const command = program.commands.at(-1)?.helpGroup(group).summary(summary);
+    if (alias !== undefined) command?.alias(alias);
   }
-  addTable(program, INDEX_COMMANDS, ending);
-  addTable(program, MAKER_COMMANDS, ending);
-  addFix(program, ending);
-  addTable(program, HYPERLIQUID_COMMANDS, ending);
   program.commandsGroup(HELP_GROUPS.application).helpCommand("help [command]", "show the help of a command");
-  addWhatAllHave(
-    program,
-    Object.assign(
-      {},
-      EXAMPLES,
-      ...[...modules, { table: MAKER_COMMANDS }, { table: HYPERLIQUID_COMMANDS }, { table: INDEX_COMMANDS }].map(examplesOf),
-    ),
-  );
+  addWhatAllHave(program, Object.assign({}, EXAMPLES, ...[...loaded.values()].map(examplesOf)));
   program.addHelpText("after", `\nThe manual: ${manualPath("index.md")}.`);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
@@ -122,14 +91,15 @@ function lineOf(args: readonly string[], program: Command): readonly string[] {
 const NAME_COLUMNS = 11;
 
 /** `sealstone --help`. A command with a summary gets a line, and the others of its group share one. */
-function formatFirstScreen(program: Command): string {
+function formatFirstScreen(program: Command, help: Help): string {
   const rowOf = (name: string, text: string): string => `  ${name.padEnd(NAME_COLUMNS)}${text}`;
   const sections = Object.values(HELP_GROUPS).flatMap((heading) => {
     const commands = program.commands.filter((command) => command.helpGroup() === heading);
     const rows = commands.filter((command) => command.summary() !== "").map((command) => rowOf(command.name(), command.summary()));
     const others = commands.flatMap((command) => (command.summary() === "" ? command.name() : [])).join(", ");
-    if (others !== "") rows.push(rows.length === 0 ? `  ${others}` : rowOf("also:", others));
-    return rows.length === 0 ? [] : [heading, ...rows].join("\n");
+    const lines = others === "" ? [] : help.boxWrap(others, HELP_COLUMNS_MAX - rowOf("", "").length).split("\n");
+    const also = lines.map((line, index) => (rows.length === 0 ? `  ${line}` : rowOf(index === 0 ? "also:" : "", line)));
+    return commands.length === 0 ? [] : [heading, ...rows, ...also].join("\n");
   });
   return `${["Usage: sealstone [--version] [--help] <command>", program.description(), ...sections].join("\n\n")}\n`;
 }

@@ -1,13 +1,13 @@
 /** `sealstone query`: what a node knows. A balance is checked here against what the validators certified. */
 
 import { Argument, type Command } from "commander";
-import { type AccountId, verifyAccount } from "../client/index.ts";
+import { verifyAccount } from "../client/account_proof.ts";
 import { CommandFailure } from "../command/failure.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { integerOf } from "../command/options.ts";
 import { type JsonChoice, printResult } from "../command/result.ts";
 import { parseAccount } from "../command/sdk/account.ts";
 import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../command/sdk/node_option.ts";
+import type { AccountId } from "../types/ids.ts";
 import { describeStatus } from "./status_text.ts";
 
 /** For each subject of a query, the argument that it needs and the node's route. */
@@ -25,8 +25,6 @@ const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; re
 export function addQuery(program: Command): void {
   program
     .command("query")
-    .helpGroup(HELP_GROUPS.application)
-    .summary("look up a node's status, a block, a transaction or an account")
     .description("look up a node's status, a block, a transaction or an account")
     .addArgument(new Argument("<subject>", "what to look up").choices([...Object.keys(SUBJECTS), "account", "history", "beaten"]))
     .argument("[name]", "the height, hash or account id; for beaten, EPOCH:VIEW")

@@ -2,7 +2,6 @@
 
 import type { Command } from "commander";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
 import { MODULES } from "../modules/index.ts";
 import { openFailure } from "../node/driver/store_errors.ts";
@@ -20,7 +19,7 @@ const AFTER_RESTORE =
   "`sealstone validator rotate` when it has caught up. On other chains: start it once with --resume-signing";
 
 export function addStore(program: Command): void {
-  const store = program.command("store").helpGroup(HELP_GROUPS.venue).description("check, back up or restore a node's data directory");
+  const store = program.command("store").description("check, back up or restore a node's data directory");
   store
     .command("info <directory>")
     .description("show the heights, snapshots and size of a data directory; the node may be running")

@@ -2,7 +2,6 @@
 
 import type { Command } from "commander";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../command/failure.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { type JsonChoice, printResult } from "../command/result.ts";
 import { clientOf, executed, orFail, printable } from "../command/sdk/client.ts";
 import type { Ending, ModuleCommands } from "../command/sdk/commands.ts";
@@ -41,8 +40,6 @@ const APPLICATION = ["--application <file>", "your own application, if a plan fi
 export function addUpgrade(program: Command, ending: Ending): void {
   const upgrade = program
     .command("upgrade")
-    .helpGroup(HELP_GROUPS.venue)
-    .summary("activate or replace modules on a running chain")
     .description("Activate or replace modules on a running chain, by a plan that a quorum of validators signs.");
   upgrade
     .command("plan")

@@ -3,7 +3,6 @@
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { integerOf } from "../command/options.ts";
 import { answered, fetchJson, type NodeChoice, nodeOption, readAs, rpcOf } from "../command/sdk/node_option.ts";
 import { blocksRoute } from "../types/rpc/chain.ts";
@@ -23,7 +22,6 @@ interface WatchOptions extends NodeChoice {
 export function addWatch(program: Command): void {
   program
     .command("watch")
-    .helpGroup(HELP_GROUPS.application)
     .description("print a line for each final block")
     .option("--from <height>", "the first height (default: the newest block)")
     .option("--count <blocks>", "stop after this many blocks")

@@ -3,7 +3,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../command/failure.ts";
-import { HELP_GROUPS } from "../command/help_groups.ts";
 import { type JsonChoice, printResult } from "../command/result.ts";
 import type { Ending } from "../command/sdk/commands.ts";
 import { fetchAs, fetchJson, type NodeChoice, nodeOption } from "../command/sdk/node_option.ts";
@@ -36,8 +35,6 @@ const LOOK_INTERVAL_MS = 100;
 export function addWhy(program: Command, ending: Ending): void {
   program
     .command("why")
-    .helpGroup(HELP_GROUPS.venue)
-    .summary("show whether blocks become final, and if not, why")
     .description("Show whether blocks become final, and if not, why. The exit code is 0 if they do, and 128 if not.")
     .option("--height <number>", "explain instead why this block took as long as it did, or why it is missing")
     .addOption(nodeOption())

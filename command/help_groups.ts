@@ -1,12 +1,11 @@
-/** The headings of `sealstone --help`, one for each kind of reader, in their order. A top-level command names its group with commander's
- *  `.helpGroup(HELP_GROUPS.trading)`. With a `.summary()` it gets a line of its own there. Without one, only its name is listed. */
+/** The headings of `sealstone --help`, one for each kind of reader, in their order: the cluster's, then the exchange's. */
 
 export const HELP_GROUPS = {
   cluster: "Run a cluster and break it:",
+  validators: "Run validators:",
   application: "Build an application:",
-  venue: "Run a venue:",
-  trading: "Trade:",
-  experimental: "Scaling and privacy (experimental):",
+  exchange: "Run an exchange, and trade on it:",
+  experimental: "Scale an exchange, or keep it private (experimental):",
 } as const;
 
 export type HelpGroup = (typeof HELP_GROUPS)[keyof typeof HELP_GROUPS];

@@ -1,8 +1,8 @@
 /** Accounts on the command line: the signing account, and accounts given as arguments. */
 
 import process from "node:process";
-import { type Account, type AccountStatus, accountFromSeed, parseId } from "../../client/index.ts";
-import { accountOfRecoveryKey, parseRecoveryKey, type RecoveryKey } from "../../client/keys.ts";
+import type { AccountStatus } from "../../client/answers.ts";
+import { type Account, accountFromSeed, accountOfRecoveryKey, parseId, parseRecoveryKey, type RecoveryKey } from "../../client/keys.ts";
 import { readPassphrase } from "../../node/config/passphrase.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
 import { assert } from "../../types/assert.ts";

@@ -1,6 +1,7 @@
 /** How a command's JSON states the money that it has moved. */
 
-import { type Client, ClientError } from "../../client/index.ts";
+import type { Client } from "../../client/modules/client.ts";
+import { ClientError } from "../../client/modules/errors.ts";
 import { formatUnits, parseUnits } from "../../types/assets/units.ts";
 
 /** A field is null if the asset could not be looked up. */

@@ -1,7 +1,12 @@
 /** The SDK's client for a command, and how its errors become exit codes. */
 
 import type { Command } from "commander";
-import { type Client, ClientError, createClient, type Failure, parseId, type Receipt, type Signer } from "../../client/index.ts";
+import { parseId } from "../../client/keys.ts";
+import { type Client, createClient } from "../../client/modules/client.ts";
+import { ClientError } from "../../client/modules/errors.ts";
+import type { Failure } from "../../client/modules/failures.ts";
+import type { Receipt } from "../../client/modules/interface.ts";
+import type { Signer } from "../../client/signer.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { CommandFailure, type FailureCode, usageFailure } from "../failure.ts";
 import { feeCapOf } from "./fee_offer.ts";

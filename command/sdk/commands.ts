@@ -18,10 +18,6 @@ export interface CommandHelp {
   readonly about: string;
   /** The end of `--help`, each without `sealstone`. A command needs at least one; a noun needs none. */
   readonly examples?: readonly string[];
-  /** For a module's noun: its heading in `sealstone --help`. Default: trading. */
-  readonly group?: string;
-  /** For a module's noun: its line in `sealstone --help`. Without one, it is only named there. */
-  readonly summary?: string;
   /** It runs when its noun is given without a command. */
   readonly isDefault?: true;
 }
@@ -70,22 +66,13 @@ export interface CommandsEntry extends NodeModuleEntry {
   readonly addsTo?: "validator" | "builder";
 }
 
-export async function loadCommands(modules: readonly CommandsEntry[]): Promise<readonly ModuleCommands[]> {
-  const loaded = await Promise.all(modules.flatMap(({ commands }) => commands?.() ?? []));
-  return loaded.map(({ commands }) =>
-    commands.tableWith === undefined ? commands : { ...commands, table: { ...commands.table, ...commands.tableWith(modules) } },
-  );
-}
-
 export function addTable(program: Command, table: CommandTable, ending: Ending): void {
   const added = new Map([["", program]]);
-  for (const [fullName, { about, group, summary, isDefault, define }] of Object.entries(table)) {
+  for (const [fullName, { about, isDefault, define }] of Object.entries(table)) {
     const words = fullName.split(" ");
     const parent = added.get(words.slice(0, -1).join(" "));
     if (parent === undefined) throw new Error(`the table of commands has "${fullName}" before its noun`);
     const command = parent.command(words.at(-1) ?? "", { isDefault: isDefault === true }).description(about);
-    if (group !== undefined) command.helpGroup(group);
-    if (summary !== undefined) command.summary(summary);
     define?.(command, ending);
     added.set(fullName, command);
   }

@@ -1,6 +1,8 @@
 /** The deposits of rows, for commands that show them beside their own result. */
 
-import { type Client, ClientError, type RowDeposits } from "../../client/index.ts";
+import type { Client } from "../../client/modules/client.ts";
+import type { RowDeposits } from "../../client/modules/deposits.ts";
+import { ClientError } from "../../client/modules/errors.ts";
 
 /** Undefined if the node does not answer, as one of an older release. */
 export async function tryDeposits(client: Client, account?: string): Promise<RowDeposits | undefined> {

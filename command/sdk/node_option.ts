@@ -1,12 +1,14 @@
 /** Which node a command asks, and how a failed request becomes an error message. */
 
 import { type Command, Option } from "commander";
-import { type HttpAnswer, request } from "../../client/http.ts";
-import { type Answer, type ChainId, type Checkpoint, createRpc, type LightClient, type Rpc, type RpcFailure } from "../../client/index.ts";
-import { createLightClient } from "../../client/light_client.ts";
+import { type Answer, type HttpAnswer, type RpcFailure, request } from "../../client/http.ts";
+import { createLightClient, type LightClient } from "../../client/light_client.ts";
 import { runtimeFetch } from "../../client/loopback.ts";
 import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
+import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { DEFAULT_URL } from "../../client/testnet.ts";
+import type { Checkpoint } from "../../client/validator_sets.ts";
+import type { ChainId } from "../../types/ids.ts";
 import type { Schema } from "../../types/schema/index.ts";
 import { CommandFailure, usageFailure } from "../failure.ts";
 import { defaultNodeUrl } from "../testnet_registry.ts";

@@ -1,6 +1,5 @@
 /** `sealstone index`: the back office. Every command loads this file, so it imports the indexer lazily. */
 
-import { HELP_GROUPS } from "../../command/help_groups.ts";
 import { TRUST } from "../../command/sdk/command_input.ts";
 import { command } from "../../command/sdk/command_table.ts";
 import type { CommandTable } from "../../command/sdk/commands.ts";
@@ -31,7 +30,7 @@ const running = () => import("../integrations/indexer/run.ts");
 const reports = () => import("../integrations/indexer/reports.ts");
 
 export const INDEX_COMMANDS: CommandTable = {
-  index: { about: "write the chain's history into PostgreSQL or SQLite, and report from it", group: HELP_GROUPS.application },
+  index: { about: "write the chain's history into PostgreSQL or SQLite, and report from it" },
   "index run": command({
     about: "follow a full node and write its history, until SIGINT or SIGTERM; this is the default",
     isDefault: true,

@@ -1,7 +1,6 @@
 /** `sealstone site`: writes the static site through which a venue's customers trade (LG6). */
 
 import type { Command } from "commander";
-import { HELP_GROUPS } from "../../command/help_groups.ts";
 import { manualPath } from "../../command/paths.ts";
 import { withTrustOptions } from "../../command/sdk/client.ts";
 import { runSite } from "./site/run.ts";
@@ -9,8 +8,6 @@ import { runSite } from "./site/run.ts";
 export function addSite(program: Command): void {
   const command = program
     .command("site")
-    .helpGroup(HELP_GROUPS.venue)
-    .summary("write the site on which customers log in, deposit and trade")
     .description(
       "Write the static site on which customers log in with a wallet or a passkey, deposit and trade. It takes the chain's terms from " +
         `--node, so name a node that you run. Run it again each day. See ${manualPath("venue/site.md")}.`,

@@ -6,7 +6,6 @@ import process from "node:process";
 import { type Command, Option } from "commander";
 import type { Receipt } from "../../client/modules/interface.ts";
 import { messageOf, usageFailure } from "../../command/failure.ts";
-import { HELP_GROUPS } from "../../command/help_groups.ts";
 import { integerOf } from "../../command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../command/result.ts";
 import { clientOf, orFail, sent, succeeded, type TrustChoice, withTrustOptions } from "../../command/sdk/client.ts";
@@ -27,7 +26,7 @@ type FollowChoice = ReadChoice & { readonly first?: string; readonly after?: str
 export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ deposit: amountOf(0) }),
   add(program) {
-    const parent = program.command("namespace").description("logs that the chain orders for rollups").helpGroup(HELP_GROUPS.application);
+    const parent = program.command("namespace").description("logs that the chain orders for rollups");
     withSigner(parent.command("open"))
       .description("open a namespace; its deposit stays locked")
       .argument("<name>", "such as my-rollup")

@@ -3,13 +3,12 @@
 import { join } from "node:path";
 import process from "node:process";
 import type { Command } from "commander";
+import { loadListed } from "../../cli/commands.ts";
 import { LARGE_COMMANDS } from "../../cli/large_commands.ts";
 import { createProgram } from "../../cli/program.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { HELP_COLUMNS_MAX } from "../../command/options.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
-import { loadCommands } from "../../command/sdk/commands.ts";
-import { MODULES } from "../../modules/index.ts";
 import { GATE_ENVIRONMENT } from "../gate/environment.ts";
 import { runBounded, runProcess } from "../gate/processes.ts";
 
@@ -26,7 +25,7 @@ const FIRST_SCREEN_LINES_MAX = 40;
 
 /** A command comes before its subcommands. Subcommands that share one help text appear once. */
 export async function collectHelpTexts(): Promise<HelpText[]> {
-  const program = createProgram({ exitCode: 0 }, [], await loadCommands(MODULES));
+  const program = createProgram({ exitCode: 0 }, [], await loadListed());
   const jobs = program.commands.map((command) => async (): Promise<HelpText[]> => {
     const isLarge = LARGE_COMMANDS.some(({ name }) => name === command.name());
     const found = isLarge ? await ofScript(command.name()) : ofCommander(command, [command.name()]);

@@ -84,7 +84,7 @@ const MODULE_IMPORTERS = ["replicate", "integrations", "integrations/indexer", "
 const SDK_IMPORTERS = ["client/index.ts", "exchange/client/markets/expired_series.ts", "client/rekey/holdings.ts"];
 /** Outside `exchange/`, only these import it: the package's entries, the programs, the lists of modules, commands and benchmarks, and tests. */
 const ENTRY_POINTS =
-  /^(client\/index|modules\/(index|list|entry|exchange)|cli\/program|scripts\/((entries|programs)\/)?\w+|scripts\/(bench\/(main|components|against)|docs\/reference\/index|vectors\/sources))\.ts$|(^|\/)test\//;
+  /^(client\/index|modules\/(index|list|entry|exchange)|cli\/commands|scripts\/((entries|programs)\/)?\w+|scripts\/(bench\/(main|components|against)|docs\/reference\/index|vectors\/sources))\.ts$|(^|\/)test\//;
 const FOLDERS_WITHOUT_OWNERSHIP = ["scripts", "test"];
 
 interface Import {

@@ -2,7 +2,6 @@
 
 import { stat, writeFile } from "node:fs/promises";
 import { messageOf, usageFailure } from "../../../command/failure.ts";
-import { HELP_GROUPS } from "../../../command/help_groups.ts";
 import { integerOf } from "../../../command/options.ts";
 import { type JsonChoice, printResult } from "../../../command/result.ts";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../command/sdk/client.ts";
@@ -18,7 +17,7 @@ type ReadChoice = TrustChoice & JsonChoice;
 export const commands: ModuleCommands = {
   planDefaults: ({ feePerTransaction }) => ({ feePerKib: BigInt(feePerTransaction), certifyMs: 60_000, keepMs: 86_400_000 }),
   add(program) {
-    const parent = program.command("blob").description("data that validators store in pieces").helpGroup(HELP_GROUPS.application);
+    const parent = program.command("blob").description("data that validators store in pieces");
     withTrustOptions(parent.command("put"))
       .description("have the validators store a file of up to 1 MiB, and append it to a namespace")
       .argument("<namespace>", "one that you may write")

@@ -3,8 +3,8 @@
 
 import t from "tap";
 import { parse, stringify } from "yaml";
+import { loadListed } from "../../../cli/commands.ts";
 import { createProgram } from "../../../cli/program.ts";
-import { loadCommands } from "../../../command/sdk/commands.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { blocksOf, manualPages } from "../../../scripts/docs/blocks.ts";
 import { exampleVenue } from "../../venue_file/example.ts";
@@ -61,7 +61,7 @@ t.test("the manual: each module's part of the venue file gives a genesis that ha
 });
 
 t.test("the manual: each command for a real chain is complete, and names a node and no test account", async (t) => {
-  const program = createProgram({ exitCode: 0 }, [], await loadCommands(MODULES));
+  const program = createProgram({ exitCode: 0 }, [], await loadListed());
   const parsed = [];
   const leavesOf = (command) => (command.commands.length === 0 ? [command] : command.commands.flatMap(leavesOf));
   for (const leaf of leavesOf(program)) leaf.action(() => void parsed.push(leaf.opts()));

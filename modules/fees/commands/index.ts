@@ -1,6 +1,5 @@
 /** The command of congestion fees, and their parameters in a plan. */
 
-import { HELP_GROUPS } from "../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../command/sdk/commands.ts";
 import { answered, rpcOf } from "../../../command/sdk/node_option.ts";
 import { parametersFrom } from "../parameters.ts";
@@ -12,7 +11,7 @@ export const commands: ModuleCommands = {
   planDefaults: (terms) => ({ ...parametersFrom(terms), transactionTarget: undefined, gasTarget: undefined }),
   planForm,
   add(program) {
-    const fees = program.command("fees").description("show the prices of transactions, and forecast the load").helpGroup(HELP_GROUPS.venue);
+    const fees = program.command("fees").description("show the prices of transactions, and forecast the load");
     addPrices(fees);
     addForecast(fees);
   },

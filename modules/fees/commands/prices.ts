@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import { gasOf } from "../../../client/fees.ts";
 import { lacksRoute } from "../../../client/http.ts";
-import { transfer } from "../../../client/index.ts";
+import { transfer } from "../../../client/operations.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../command/result.ts";
 import { answered, type NodeChoice, nodeOption, rpcOf } from "../../../command/sdk/node_option.ts";
 import { formatUnits } from "../../../types/assets/units.ts";

@@ -6,7 +6,6 @@ import { type Account, ClientError, formatRecoveryKey, generateSeed, rekey } fro
 import { parseRecoveryKey, type RecoveryKey } from "../../../client/keys.ts";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../../command/failure.ts";
-import { HELP_GROUPS } from "../../../command/help_groups.ts";
 import { readAccount } from "../../../command/sdk/account.ts";
 import { clientOf, printable } from "../../../command/sdk/client.ts";
 import { ACCOUNT, KEY, required } from "../../../command/sdk/command_input.ts";
@@ -20,7 +19,7 @@ const { read, signerOf } = commandsOf((client) => client.use(rekey).rekey);
 
 export const commands: ModuleCommands = {
   table: {
-    rekey: { about: "move an account to a new key, and end its agents", group: HELP_GROUPS.application },
+    rekey: { about: "move an account to a new key, and end its agents" },
     "rekey change": command({
       about: "move your account with all that it has to a new key, and end all its agents; if it is interrupted, run it again",
       input: {

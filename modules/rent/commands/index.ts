@@ -1,6 +1,5 @@
 /** The commands of rent and cold storage. */
 
-import { HELP_GROUPS } from "../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../command/sdk/commands.ts";
 import { requireRange, smallFeeAmount } from "../../../node/config/plan_values.ts";
 import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
@@ -14,7 +13,7 @@ export const commands: ModuleCommands = {
   },
   planDefaults: ({ feePerOperation }) => ({ rentPerDay: Math.max(1, feePerOperation), dayMs: 86_400_000 }),
   add(program) {
-    const rent = program.command("rent").description("pay an account's rent, and manage cold storage").helpGroup(HELP_GROUPS.venue);
+    const rent = program.command("rent").description("pay an account's rent, and manage cold storage");
     addRenew(rent);
     addRevive(rent);
     const cold = rent.command("cold").description("show, save and evict dormant accounts");

@@ -2,7 +2,6 @@
 
 import * as z from "zod";
 import { type AssetInfo, type Catalog, markets } from "../../../client/index.ts";
-import { HELP_GROUPS } from "../../../command/help_groups.ts";
 import { formatTable } from "../../../command/result.ts";
 import { integer, required } from "../../../command/sdk/command_input.ts";
 import { commandsOf } from "../../../command/sdk/command_table.ts";
@@ -42,7 +41,7 @@ export const commands: ModuleCommands = {
   planForm,
   planDefaults: () => ({ assets: "" }),
   table: {
-    asset: { about: "list the assets, create one, or give one a symbol", group: HELP_GROUPS.application },
+    asset: { about: "list the assets, create one, or give one a symbol" },
     "asset list": read({
       about: "list the assets with their symbols, decimals and issuers",
       examples: ["asset list"],

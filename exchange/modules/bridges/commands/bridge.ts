@@ -11,7 +11,8 @@ import { printReceipt } from "../../../../command/sdk/sending.ts";
 import { readSigner, type SignerChoice } from "../../../../command/sdk/testnet_account.ts";
 import { print } from "../../../command/sdk/trading.ts";
 import { reportGoverned } from "../../venue/commands/governed.ts";
-import { explained, type PeerChoice, peerOf, withKey, withPeer } from "./options.ts";
+import { explained, type PeerChoice, peerOf, withKey } from "./options.ts";
+import { withPeer } from "./peer_options.ts";
 
 type Options = PeerChoice & SignerChoice & JsonChoice;
 type LimitOptions = Options & { readonly limit: string; readonly refill?: string };

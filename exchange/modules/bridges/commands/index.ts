@@ -1,6 +1,5 @@
 /** The commands of bridges and pledges. `sealstone pay --bridge` calls `payOverBridge` of packets.ts. */
 
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { smallFeeAmount } from "../../../../node/config/plan_values.ts";
 import { NO_THAW } from "../api.ts";
@@ -15,7 +14,7 @@ export const commands: ModuleCommands = {
   planPresent: (listed) => ({ ...listed, ...NO_THAW }),
   planDefaults: (terms) => ({ packetFee: terms.feePerTransaction, gasFee: terms.feePerOperation, holdMs: HOLD_MS_DEFAULT, ...NO_THAW }),
   add(program, ending) {
-    const bridge = program.command("bridge").description("show and manage the bridges to other chains").helpGroup(HELP_GROUPS.venue);
+    const bridge = program.command("bridge").description("show and manage the bridges to other chains");
     addReading(bridge);
     addCall(bridge, ending);
     addVenue(bridge);

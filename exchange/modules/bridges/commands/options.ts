@@ -1,6 +1,6 @@
 /** What the commands of bridges share: the peer's node, and how a packet's result is printed. */
 
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { type Bridge, bridges, type Client, ClientError, type PacketReceipt, type Signer } from "../../../../client/index.ts";
 import { durationOf } from "../../../../command/duration.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../../command/failure.ts";
@@ -27,16 +27,6 @@ export interface PacketChoice extends PeerChoice, SignerChoice, JsonChoice {
 const USAGE = ["bridgeNotFound", "routeNotFound", "otherPeer", "bridgeUnproven", "bridgeFrozen", "belowMinimum", "subaccountNotFound"];
 
 export const withKey = (command: Command): Command => withTrustOptions(withSigner(command));
-
-export const withPeer = (command: Command): Command =>
-  command
-    .addOption(new Option("--peer <url>", "a node of the other chain; default: the testnet's other cluster").env("SEALSTONE_PEER"))
-    .option("--peer-checkpoint <epoch:hash[:timeMs]>", "as --checkpoint, for the other chain");
-
-export const withPacketOptions = (command: Command): Command =>
-  withPeer(command)
-    .option("--valid <time>", "the packet is refunded if it arrives later (default: 10m)")
-    .option("--wait <time>", "how long to wait for its result (default: 1m)");
 
 /** `chain` is the peer's id. It picks among a testnet's clusters, and is enforced if the user has pinned this chain. */
 export async function peerOf(

@@ -11,7 +11,8 @@ import type { Ending } from "../../../../command/sdk/commands.ts";
 import { resolveAccount } from "../../../../command/sdk/testnet_account.ts";
 import { declarationFromJson } from "../../../../types/modules/declaration_json.ts";
 import { modulesRoute } from "../../../../types/rpc/module_routes.ts";
-import { bridgeOf, explained, type PacketChoice, reportPacket, timesOf, withKey, withPacketOptions } from "./options.ts";
+import { bridgeOf, explained, type PacketChoice, reportPacket, timesOf, withKey } from "./options.ts";
+import { withPacketOptions } from "./peer_options.ts";
 
 interface CallChoice extends Omit<PacketChoice, "bridge"> {
   readonly carry?: string;

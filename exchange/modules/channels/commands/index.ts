@@ -1,6 +1,5 @@
 /** `sealstone channel`: a client's commands, and the provider and the watchtower. */
 
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { addPartyCommands } from "./party.ts";
 import { addServiceCommands } from "./serve.ts";
@@ -8,7 +7,7 @@ import { addServiceCommands } from "./serve.ts";
 export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ deposit: amountOf(0), periodMsMin: 3_600_000 }),
   add(program) {
-    const parent = program.command("channel").description("pay and trade with one provider, off the chain").helpGroup(HELP_GROUPS.trading);
+    const parent = program.command("channel").description("pay and trade with one provider, off the chain");
     addPartyCommands(parent);
     addServiceCommands(parent);
   },

@@ -1,6 +1,5 @@
 /** The commands of custody. */
 
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { repairCommands } from "./earlier/index.ts";
 import { CUSTOMER_COMMANDS } from "./evm_customer.ts";
@@ -18,7 +17,7 @@ export const commands: ModuleCommands = {
   planForm,
   planDefaults,
   table: {
-    custody: { about: "deposits from an EVM chain, withdrawals to it, and the programs that carry them", group: HELP_GROUPS.venue },
+    custody: { about: "deposits from an EVM chain, withdrawals to it, and the programs that carry them" },
     "custody status": status,
     "custody find": find,
     ...CUSTOMER_COMMANDS,

@@ -4,7 +4,6 @@ import type { Command } from "commander";
 import { hidden } from "../../../../client/index.ts";
 import { durationOf } from "../../../../command/duration.ts";
 import { usageFailure } from "../../../../command/failure.ts";
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import { clientOf } from "../../../../command/sdk/client.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { tryDeposits } from "../../../../command/sdk/deposits.ts";
@@ -28,10 +27,7 @@ export const commands: ModuleCommands = {
   planForm,
   planDefaults: ({ amountOf }) => ({ accountFee: amountOf(0), patienceMs: PATIENCE_MS, pools: "" }),
   add(program) {
-    const parent = program
-      .command("hidden")
-      .description("trade in hidden auctions and with private margin")
-      .helpGroup(HELP_GROUPS.experimental);
+    const parent = program.command("hidden").description("trade in hidden auctions and with private margin");
     addOwnerCommands(parent);
     addMarginCommands(parent);
     addVenueCommands(parent);

@@ -24,7 +24,6 @@ export const commands: ModuleCommands = {
   table: {
     perp: {
       about: "trade perpetuals, and manage a margin account",
-      summary: "trade perpetuals, and manage a margin account",
       examples: ["perp contract list", "perp deposit 1000 --from 1", "perp buy 0.05 BTC-PERP --from 1", "perp status --from 1"],
     },
     ...CONTRACT_COMMANDS,

@@ -23,7 +23,6 @@ export const commands: ModuleCommands = {
   table: {
     spot: {
       about: "trade in spot markets, and see their order books",
-      summary: "trade in spot markets, and see their order books",
       examples: ["spot market list", "spot book ETH/USD", "spot buy 0.5 ETH/USD --from 1", "spot orders --from 1"],
     },
     ...MARKET_COMMANDS,

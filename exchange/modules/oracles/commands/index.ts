@@ -1,6 +1,5 @@
 /** The commands of the oracles. */
 
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { addFeedDecimals } from "./feed_decimals.ts";
 import { addFeedHold } from "./feed_hold.ts";
@@ -14,7 +13,7 @@ export const commands: ModuleCommands = {
   planForm,
   planDefaults: () => ({ reporters: "", feeds: "" }),
   add(program, ending) {
-    const feed = program.command("feed").description("list, open and change price feeds, and report prices").helpGroup(HELP_GROUPS.venue);
+    const feed = program.command("feed").description("list, open and change price feeds, and report prices");
     addFeeds(feed);
     addFeedSet(feed);
     addFeedDecimals(feed);

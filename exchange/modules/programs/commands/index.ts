@@ -1,7 +1,6 @@
 /** `sealstone program`: `new` and `build` for authors, and `deploy`, `upload`, `call`, `view`, `show` and `list` on a chain. */
 
 import type { Command } from "commander";
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import { orFail, withTrustOptions } from "../../../../command/sdk/client.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { fromOption } from "../../../../command/sdk/testnet_account.ts";
@@ -25,7 +24,7 @@ export const commands: ModuleCommands = {
   },
   planDefaults: ({ amountOf }) => ({ deposit: amountOf(0), byteDeposit: amountOf(-4), cellDeposit: amountOf(-2), isOpen: false }),
   add(program) {
-    const parent = program.command("program").description("write, deploy and call WebAssembly programs").helpGroup(HELP_GROUPS.application);
+    const parent = program.command("program").description("write, deploy and call WebAssembly programs");
     addAuthorCommands(parent);
     withTerms(parent.command("deploy"))
       .description("upload code unless the chain has it, create a program, and run its init; the deposits stay locked")

@@ -1,6 +1,5 @@
 /** The commands of optimistic rollups. */
 
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { addOperatorCommands } from "./operators.ts";
 import { addUserCommands } from "./users.ts";
@@ -13,10 +12,7 @@ export const commands: ModuleCommands = {
     gasFee: BigInt(feePerOperation),
   }),
   add(program) {
-    const group = program
-      .command("rollup")
-      .description("run a program off the chain, under its protection")
-      .helpGroup(HELP_GROUPS.experimental);
+    const group = program.command("rollup").description("run a program off the chain, under its protection");
     addUserCommands(group);
     addOperatorCommands(group);
   },

@@ -1,6 +1,5 @@
 /** The commands of shards. */
 
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { requireRange } from "../../../../node/config/plan_values.ts";
 import { SHARDS_MAX } from "../../../../types/markets/root_limits.ts";
@@ -12,10 +11,7 @@ export const commands: ModuleCommands = {
   planForm: { check: ({ count }: { readonly count: number }) => requireRange(count, { name: "count", min: 0, max: SHARDS_MAX }) },
   planDefaults: () => ({ count: 2, noticeMs: 10_000, gapMs: 60_000 }),
   add(program) {
-    const shards = program
-      .command("shards")
-      .description("show shards, and move money and markets between them")
-      .helpGroup(HELP_GROUPS.trading);
+    const shards = program.command("shards").description("show shards, and move money and markets between them");
     for (const add of [addShow, addTransfer, addMove, addPlan]) add(shards);
   },
   examples: {

@@ -1,6 +1,5 @@
 /** The commands of statements. */
 
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { addReconcile } from "./reconcile.ts";
 import { addStatement } from "./statement.ts";
@@ -10,8 +9,7 @@ export const commands: ModuleCommands = {
   add(program, ending) {
     const statement = program
       .command("statement")
-      .description("record and prove the movements of an account, and reconcile them with a book")
-      .helpGroup(HELP_GROUPS.application);
+      .description("record and prove the movements of an account, and reconcile them with a book");
     addStatement(statement);
     addReconcile(statement, ending);
   },

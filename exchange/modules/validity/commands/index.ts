@@ -1,6 +1,5 @@
 /** `sealstone private`: rollups of private transfers, for the venue, the operator and owners. */
 
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { addOperate } from "./operate.ts";
 import { addRollups } from "./rollups.ts";
@@ -9,10 +8,7 @@ import { addWallet } from "./wallet.ts";
 export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ accountFee: amountOf(0), proofEveryMs: 10_000, exitMs: 600_000 }),
   add(program) {
-    const parent = program
-      .command("private")
-      .description("pay with hidden amounts, in a validity rollup")
-      .helpGroup(HELP_GROUPS.experimental);
+    const parent = program.command("private").description("pay with hidden amounts, in a validity rollup");
     for (const add of [addWallet, addRollups, addOperate]) add(parent);
   },
   examples: {

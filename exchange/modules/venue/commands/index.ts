@@ -1,7 +1,6 @@
 /** `sealstone venue`: shows announcements, makes and approves them, and acts as the guardian. */
 
 import { usageFailure } from "../../../../command/failure.ts";
-import { HELP_GROUPS } from "../../../../command/help_groups.ts";
 import { integerOf } from "../../../../command/options.ts";
 import { type Fields, type InputOf, integer, required, SIGNER, TRUST } from "../../../../command/sdk/command_input.ts";
 import { commandsOf } from "../../../../command/sdk/command_table.ts";
@@ -66,8 +65,6 @@ export const commands: ModuleCommands = {
   table: {
     venue: {
       about: "for a venue with several keys: show, announce and approve its operations, or act as its guardian",
-      summary: "announce and approve the operations of a venue with several keys",
-      group: HELP_GROUPS.venue,
       examples: ["venue show", "venue approve 7 --seed-file key2.seed"],
     },
     "venue show": read({
