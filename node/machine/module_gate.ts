@@ -4,7 +4,7 @@ import type { Ledger } from "../../ledger/ledger.ts";
 import { modulesOfManifest } from "../../ledger/snapshot.ts";
 import { assert } from "../../types/assert.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
-import type { ModuleLoader } from "../modules/loader.ts";
+import type { ModuleLoader } from "../modules/loader_interface.ts";
 
 export interface ModuleGate {
   /** Loads the modules of a snapshot's manifest, or without one those of the pending plan. Undefined if they are loaded already. */

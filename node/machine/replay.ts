@@ -17,7 +17,8 @@ import type { ExecutableBlock, ExecutionResult } from "../../types/application.t
 import { runAll } from "../../types/pieces.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { readStateFile } from "../config/state_file.ts";
-import { createModuleLoader, type ModuleLoader } from "../modules/loader.ts";
+import { createModuleLoader } from "../modules/loader.ts";
+import type { ModuleLoader } from "../modules/loader_interface.ts";
 import { type ApplicationChain, modulesNamedBy, requireStartable } from "./application.ts";
 import { loadBlsBackend } from "./bls_backend.ts";
 import { startEpochMachine } from "./epochs.ts";

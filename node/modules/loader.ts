@@ -10,27 +10,7 @@ import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
 import { isDeferred, type ListedEntry, loadEntries, type NodeModuleEntry } from "./entry.ts";
-
-export type Named = readonly ({ readonly id: number } | { readonly name: string })[];
-
-export interface InstalledVersion extends Pick<ModuleApi, "id" | "name" | "version"> {
-  readonly declarationHash: string;
-}
-
-export interface ModuleLoader {
-  /** The list as `createLedger` takes it. It grows, and keeps the order of the entries. */
-  readonly states: readonly ModuleState[];
-  /** Every version that this node can run, loaded or not. */
-  readonly installed: () => readonly InstalledVersion[];
-  /** Also true for a module that the node lacks, since UP7 deals with that. */
-  hasLoaded(modules: Named): boolean;
-  /** Loads all versions of each. Throws CommandFailure "environment". */
-  readonly load: (modules: Named) => Promise<void>;
-  /** Loads only their declarations, which suffice to read a plan or a manifest. Undefined if there is nothing to wait for. */
-  readonly declareDue: (modules: Named) => Promise<void> | undefined;
-}
-
-export type ModuleCatalog = Pick<ModuleLoader, "installed" | "declareDue">;
+import type { InstalledVersion, ModuleLoader, Named } from "./loader_interface.ts";
 
 export interface LoaderOptions {
   /** Gets the entries of one module that were deferred. The module counts as loaded when this has resolved. */

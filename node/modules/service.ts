@@ -13,7 +13,7 @@ import type { FastChoice } from "../../types/rpc/values.ts";
 import type { HistoryThread } from "../history/keeper.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
 import type { Logger } from "../operator/logger.ts";
-import type { ModuleCatalog, ModuleLoader } from "./loader.ts";
+import type { ModuleCatalog, ModuleLoader } from "./loader_interface.ts";
 
 /** The ledger after the last executed block, without the methods that change it. */
 export type LedgerReader = Omit<Ledger, "execute" | "restore" | "snapshot">;
