@@ -56,6 +56,7 @@ export const senderAccessOf = ({ state, runtime, dispatch }: SenderParts): Sende
   onKeyChange(account) {
     for (const { callbacks } of runtime.calleesOf<KeyChanges>("keyChanges")) callbacks.onKeyChange(account);
     if (!state.changes.keyChangesEndAgents) return;
+    state.nonces.countKeyChange(idWords(account));
     for (const module of dispatch.hooks) module.onKeyChange?.(account);
     dispatch.forget();
   },

@@ -35,8 +35,9 @@ export const ACCOUNT_FLAG_WATCHED = 2;
 /** An issuer that cannot overdraw for now, so the supply cannot rise (L7). */
 export const ACCOUNT_FLAG_CAPPED = 4;
 
-/** Nonce window of one sender: 256 bits, one for each nonce of [base, base + 256), at bit (nonce mod 256). */
-export const SENDER = { id: 0, base: 8, bitmap: 16 } as const;
+/** Nonce window of one sender: 256 bits, one for each nonce of [base, base + 256), at bit (nonce mod 256).
+ *  `keyChanges` counts the changes of its key that have ended its agents (AK6). */
+export const SENDER = { id: 0, base: 8, keyChanges: 10, bitmap: 16 } as const;
 
 /** Key: payer, nonce, operation index. `queued`: next in the queue of resolved records that wait for reuse (L8). */
 export const PENDING = {

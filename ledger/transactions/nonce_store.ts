@@ -19,6 +19,7 @@ export class NonceStore implements Undoable {
   readonly table: RecordTable;
   readonly #index: RecordIndex;
   readonly #undo: UndoLog;
+  readonly #id = new Uint32Array(ID_WORDS);
 
   constructor({ batch, undo, seed }: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
     this.table = new RecordTable({ depth: TABLE_DEPTHS.senders, batch, keepsBefore: false });
@@ -67,6 +68,20 @@ export class NonceStore implements Undoable {
     }
     const word = at + bitmapWord(nonce);
     words[word] = (words[word] as number) | bitOf(nonce);
+  }
+
+  /** AK6: of the id at `from`. An id without a record has 0. */
+  keyChangesOf(words: Uint32Array, from: number): number {
+    copyWords(this.#id, 0, words, from, ID_WORDS);
+    return this.table.word(this.find(this.#id), SENDER.keyChanges);
+  }
+
+  /** An id without a record has never signed, so it has granted nothing that a change must end. */
+  countKeyChange(sender: Uint32Array): void {
+    const slot = this.find(sender);
+    if (slot === 0) return;
+    this.#undo.saveRecord(this.table, slot);
+    this.table.prepare(slot)[recordOffset(slot) + SENDER.keyChanges] = this.table.word(slot, SENDER.keyChanges) + 1;
   }
 
   undo(_action: number, slot: number): void {

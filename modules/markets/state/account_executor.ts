@@ -131,7 +131,7 @@ export class AccountExecutor {
     const slot = this.#party.findOwn(this.#numberOf(at));
     if (slot === 0) return CODES.subaccountNotFound;
     if (!this.#state.massCancels.flush(slot)) return CODES.cancelTooCostly;
-    const isUsed = this.#state.isVenues(slot) || orders.lists.countOf(slot) !== 0 || subaccounts.get(slot, SUBACCOUNT.agents) !== 0;
+    const isUsed = this.#state.isVenues(slot) || orders.lists.countOf(slot) !== 0 || this.#state.agentGrants.countIn(slot) !== 0;
     if (isUsed || subaccounts.get(slot, SUBACCOUNT.claimedBy) !== 0) return CODES.subaccountNotEmpty;
     if (this.#state.others?.hasFundsOf(slot) === true) return CODES.subaccountNotEmpty;
     for (let holding = holdings.firstOf(slot); holding !== 0; holding = holdings.next(holding)) {
@@ -229,7 +229,7 @@ export class AccountExecutor {
   /** X10: the owner sets an agent's rights. */
   setAgent(at: number): number {
     const words = this.#words;
-    const { agents, subaccounts, markets, limits } = this.#state;
+    const { agents, agentGrants, markets, limits } = this.#state;
     const rights = words[at + FIELD.rights] as number;
     if (rights > AGENT_RIGHTS.trade) return CODES.optionUnknown;
     const tillMs = readInteger(words, at + FIELD.last);
@@ -241,16 +241,12 @@ export class AccountExecutor {
     if (subaccount === 0) return CODES.subaccountNotFound;
     const agent = agents.find(words.slice(at + OPERATION.account, at + OPERATION.account + ID_WORDS));
     if (agent === 0 || !this.#isServed(agent, number)) return CODES.notServing;
-    const hadRights = agents.get(agent, AGENT.rights) !== AGENT_RIGHTS.none;
-    const more = Number(rights !== AGENT_RIGHTS.none) - Number(hadRights);
-    const count = subaccounts.get(subaccount, SUBACCOUNT.agents) + more;
-    if (more > 0 && count > limits.subaccountAgentsMax) return CODES.tooManyAgents;
-    if (more !== 0) subaccounts.set(subaccount, SUBACCOUNT.agents, count);
-    agents.set(agent, AGENT.rights, rights);
+    const isNew = rights !== AGENT_RIGHTS.none && agentGrants.rightsOf(agent) === AGENT_RIGHTS.none;
+    if (isNew && agentGrants.countIn(subaccount) >= limits.subaccountAgentsMax) return CODES.tooManyAgents;
+    agentGrants.set(agent, rights);
     agents.set(agent, AGENT.market, market);
     agents.setInteger(agent, AGENT.tillMs, tillMs);
-    if (more > 0) this.#state.agentIndex.note(agent);
-    this.#state.agentEndings.renew(agent);
+    if (isNew) this.#state.agentIndex.note(agent);
     return ok;
   }
 
@@ -265,7 +261,7 @@ export class AccountExecutor {
     key[SUBACCOUNT.number] = number;
     if (!isForNobody && subaccounts.find(key) === 0) return CODES.subaccountNotFound;
     const sender = words.slice(PAYLOAD.sender, PAYLOAD.sender + ID_WORDS);
-    this.#state.agentEndings.leave(sender);
+    this.#state.agentGrants.leave(sender);
     if (isForNobody) return ok;
     const slot = agents.add(sender);
     copyWords(agents.prepare(slot), recordOffset(slot) + AGENT.owner, key, 0, ID_WORDS);

@@ -1,6 +1,6 @@
 /** X231: finds the agents of an owner without a scan of all agents. It is no state: it is built by the first question, and holds candidates
  *  that each answer checks against the records. It is asked only while no undo scope is open, so a rollback need not
- *  change it. Execution relies on its answers being complete (AK6). */
+ *  change it. */
 
 import { idText, RECORD_STATUS } from "../../../ledger/tables/record_layout.ts";
 import type { RecordStore } from "../../../ledger/tables/record_store.ts";
@@ -9,16 +9,25 @@ import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
+import type { AgentGrants } from "./agent_grants.ts";
 import { AGENT } from "./market_layout.ts";
+
+interface Parts {
+  readonly agents: RecordStore;
+  readonly agentGrants: AgentGrants;
+  readonly undo: UndoLog;
+}
 
 export class AgentIndex {
   readonly #agents: RecordStore;
+  readonly #grants: AgentGrants;
   readonly #undo: UndoLog;
   #slots: Map<AccountId, Set<number>> | undefined;
   #addedCount = 0;
 
-  constructor(agents: RecordStore, undo: UndoLog) {
+  constructor({ agents, agentGrants, undo }: Parts) {
     this.#agents = agents;
+    this.#grants = agentGrants;
     this.#undo = undo;
   }
 
@@ -54,10 +63,10 @@ export class AgentIndex {
   #hasRights(slot: number): boolean {
     const agents = this.#agents;
     const isOpen = slot < agents.table.count && agents.get(slot, AGENT.status) === RECORD_STATUS.open;
-    return isOpen && agents.get(slot, AGENT.rights) !== AGENT_RIGHTS.none;
+    return isOpen && this.#grants.rightsOf(slot) !== AGENT_RIGHTS.none;
   }
 }
 
 /** The owner of the subaccount that the agent in this slot serves. */
-export const ownerOf = (agents: RecordStore, slot: number): AccountId =>
+const ownerOf = (agents: RecordStore, slot: number): AccountId =>
   idText<AccountId>(agents.table.words(slot), recordOffset(slot) + AGENT.owner);

@@ -152,7 +152,7 @@ function start(
     funds: fundsOf(markets),
     pinnedIds: () => [presentParametersOf(markets).venue],
     operations: executor,
-    onKeyChange: (account) => markets.agentEndings.onKeyChange(account),
+    onKeyChange: (account) => markets.agentGrants.onKeyChange(account),
     beginBlock(context) {
       markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
       markets.isAfterHalt = isHalt({ gapMs: context.timeMs - ledger.meta.timeMs, heartbeatMs: genesis.parameters.heartbeatMs });
@@ -175,11 +175,7 @@ function start(
       markets.freeOrderWork = markets.limits.freeOrderWorkMax;
       executor.setContext(context);
     },
-    endBlock() {
-      markets.agentEndings.finishBlock();
-      if (hasShards()) hub.finishBlock();
-      else block.finish();
-    },
+    endBlock: () => (hasShards() ? hub.finishBlock() : block.finish()),
     takeEvents: () => (hasShards() ? hub : block).takeEvents(),
   };
 }

@@ -50,7 +50,8 @@ export const MIRRORED_WORDS: readonly number[] = [
   MARKET.auctionAtMs + 1,
 ];
 
-/** Key: owner and number. `holding` is the slot of its first holding. `agents` counts the agents that have rights. */
+/** Key: owner and number. `holding` is the slot of its first holding. `agents` counts the agents that have rights, as
+ *  agent_grants.ts reads it. */
 export const SUBACCOUNT = {
   owner: 0,
   number: 8,
@@ -137,7 +138,7 @@ export const ORDER = {
 } as const;
 
 /** Key: id of the agent. `market` is one market or ALL_MARKETS. */
-export const AGENT = { key: 0, owner: 8, number: 16, rights: 17, market: 18, tillMs: 20, ...POOLED, keyWords: 8 } as const;
+export const AGENT = { key: 0, owner: 8, number: 16, rights: 17, market: 18, keyChanges: 19, tillMs: 20, ...POOLED, keyWords: 8 } as const;
 
 export const STATUS = {
   /** An `open` order rests in the book. */

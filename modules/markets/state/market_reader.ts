@@ -165,12 +165,12 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
   };
 }
 
-function describeAgent({ agents }: MarketsState, slot: number): Agent {
+function describeAgent({ agents, agentGrants }: MarketsState, slot: number): Agent {
   const words = agents.table.words(slot);
   return {
     key: idText(words, recordOffset(slot) + AGENT.key),
     serves: { owner: idText(words, recordOffset(slot) + AGENT.owner), number: agents.get(slot, AGENT.number) },
-    rights: nameOf<AgentRights>(AGENT_RIGHTS, agents.get(slot, AGENT.rights)),
+    rights: nameOf<AgentRights>(AGENT_RIGHTS, agentGrants.rightsOf(slot)),
     market: agents.get(slot, AGENT.market),
     tillMs: agents.getInteger(slot, AGENT.tillMs),
   };

@@ -9,11 +9,12 @@ import { RecordStore } from "../../../ledger/tables/record_store.ts";
 import { type RecordTable, recordOffset } from "../../../ledger/tables/record_table.ts";
 import type { TableSize } from "../../../ledger/tables/table_sizes.ts";
 import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
+import type { NonceStore } from "../../../ledger/transactions/nonce_store.ts";
 import { type BlockShare, UNBOUNDED_BLOCK } from "../../../ledger/work/interface.ts";
 import { isCancellableId, type MarketHalt, type MarketParameters, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { type Changes, changesOf } from "../../../types/revisions.ts";
 import { LISTENER_WORK, MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
-import { AgentEndings } from "./agent_endings.ts";
+import { AgentGrants } from "./agent_grants.ts";
 import { AgentIndex } from "./agent_index.ts";
 import { Arrivals } from "./arrivals.ts";
 import { bestPricesOf } from "./best_prices.ts";
@@ -37,7 +38,7 @@ export interface MarketsOptions {
   readonly undo: UndoLog;
   readonly seed: Uint8Array;
   /** RV2: the ledger's state, or on a shard the revision of its last block. */
-  readonly chain: { readonly revision: number };
+  readonly chain: { readonly revision: number; readonly nonces?: NonceStore };
 }
 
 /** SH2: what the hub's operations need of the other shards. `at` is the first word of an operation in the transaction reader. */
@@ -70,7 +71,7 @@ export class MarketsState {
   readonly orders: OrderStore;
   readonly agents: RecordStore;
   readonly agentIndex: AgentIndex;
-  readonly agentEndings: AgentEndings;
+  readonly agentGrants: AgentGrants;
   readonly arrivals: Arrivals;
   readonly massCancels: MassCancels;
   /** X140: the block's work, or a shard's part of it. */
@@ -135,8 +136,8 @@ export class MarketsState {
     });
     this.log = new EventLog(this.orders.records.table);
     this.agents = new RecordStore(options, { depth: MARKET_DEPTHS.agents, keyWords: AGENT.keyWords, freeHead: MARKETS_META.freeAgent });
-    this.agentIndex = new AgentIndex(this.agents, undo);
-    this.agentEndings = new AgentEndings(this);
+    this.agentGrants = new AgentGrants({ agents: this.agents, subaccounts: this.subaccounts, senders: chain.nonces });
+    this.agentIndex = new AgentIndex(this);
     this.arrivals = new Arrivals(undo);
     this.massCancels = new MassCancels(this, undo);
     this.quoteNumbers = new QuoteNumbers({ holdings: this.holdings.records, subaccounts: this.subaccounts });

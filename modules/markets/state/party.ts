@@ -19,6 +19,7 @@ export class MarketParty {
   readonly #key = new Uint32Array(SUBACCOUNT.keyWords);
   /** The slot of the sender's agent record; 0 if it is no agent. */
   #agent = UNKNOWN;
+  #rights = 0;
   #number = UNKNOWN;
   #found = 0;
 
@@ -53,7 +54,10 @@ export class MarketParty {
    *  cancel. */
   authorize(number: number, { right, market, nowMs }: { readonly right: number; readonly market: number; readonly nowMs: number }): number {
     const { agents } = this.#state;
-    if (this.#agent === UNKNOWN) this.#agent = agents.find(this.#senderId());
+    if (this.#agent === UNKNOWN) {
+      this.#agent = agents.find(this.#senderId());
+      this.#rights = this.#agent === 0 ? 0 : this.#state.agentGrants.rightsOf(this.#agent);
+    }
     if (this.#number !== number) {
       const agent = agents.table.words(this.#agent);
       this.#found = this.#agent === 0 ? this.findOwn(number) : this.#find(agent, recordOffset(this.#agent) + AGENT.owner, number);
@@ -70,8 +74,7 @@ export class MarketParty {
   ): boolean {
     const { agents } = this.#state;
     const slot = this.#agent;
-    if (agents.get(slot, AGENT.number) !== number || agents.get(slot, AGENT.rights) < right) return false;
-    if (this.#state.agentEndings.isEnded(slot)) return false;
+    if (agents.get(slot, AGENT.number) !== number || this.#rights < right) return false;
     const allowed = agents.get(slot, AGENT.market);
     const tillMs = agents.getInteger(slot, AGENT.tillMs);
     return (allowed === ALL_MARKETS || allowed === market) && (tillMs === 0 || tillMs > nowMs);

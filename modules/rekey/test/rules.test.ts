@@ -4,9 +4,10 @@ import t from "tap";
 import { query } from "../../../chaos/modules/reading.ts";
 import { encodeTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { accountFromSeed, accountOfRecoveryKey, formatRecoveryKey, parseRecoveryKey } from "../../../client/keys.ts";
-import { cancelAllOrders, serve, setAgent } from "../../../client/market_operations.ts";
+import { cancelAllOrders, closeSubaccount, openSubaccount, serve, setAgent } from "../../../client/market_operations.ts";
 import { closeAccount, linked, openAccount, pend, post, registerAsset, transfer, voidPending } from "../../../client/operations.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
+import { RecordStore } from "../../../ledger/tables/record_store.ts";
 import { OPERATIONS_AT } from "../../../ledger/transactions/transaction_bytes.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
@@ -283,6 +284,27 @@ t.test("AK6: a node that has listed the agents and a restored one agree, and the
     return snapshot.manifest;
   });
   t.same(snapshots[0], snapshots[1]);
+});
+
+t.test("AK6: a change writes nothing for its agents, so their number cannot make its block slow", async (t) => {
+  const { ledger, send, change } = openWithAgents(5);
+  const writes = t.capture(RecordStore.prototype, "set", RecordStore.prototype.set);
+  t.equal(send(alice, change(alice, first)), "ok");
+  t.equal(writes().length, 0);
+  t.match(marketsOf(ledger).agent(bob), { rights: "none" });
+});
+
+t.test("AK6, X12: ended agents hold no subaccount open, have no rights in a new one, and can leave", async (t) => {
+  const { send, change } = openChain();
+  const own = { subaccount: 7 };
+  const grant = (key) => setAgent({ ...own, key, rights: "trade" });
+  send(alice, [openSubaccount(own)]);
+  for (const agent of [bob, carol]) t.same([send(agent, [serve({ ...own, owner: alice })]), send(alice, [grant(agent)])], ["ok", "ok"]);
+  t.equal(send(alice, [closeSubaccount(own)]), "subaccountNotEmpty");
+  t.equal(send(alice, linked([...change(alice, first), closeSubaccount(own), openSubaccount(own), grant(carol)])), "ok");
+  t.same([send(bob, [cancelAllOrders(own)]), send(carol, [cancelAllOrders(own)])], ["noRight", "ok"]);
+  t.same([send(bob, [serve(undefined)]), send(first.id, [closeSubaccount(own)])], ["ok", "subaccountNotEmpty"]);
+  t.same([send(carol, [serve(undefined)]), send(first.id, [closeSubaccount(own)])], ["ok", "ok"]);
 });
 
 t.test("AK19: gifts in many assets block no change", async (t) => {
