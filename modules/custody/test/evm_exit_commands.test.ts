@@ -14,7 +14,7 @@ import { ask } from "../client/contract.ts";
 import { custody } from "../client/index.ts";
 import { untilMined } from "../client/wallet.ts";
 import { payCall } from "../commands/evm/calls.ts";
-import { draftWindDown } from "../commands/wind_down/draft.ts";
+import { draftWindDown as draftWithoutTrustee } from "../commands/wind_down/draft.ts";
 import { calldataOf } from "../crypto/abi.ts";
 import { idOf } from "../sim/chain.ts";
 import { deploy, EXIT_DELAY_MS, FUNDS, keyOf, openAnvil, signersOf, skip, TERMS, USD } from "./evm_fixture.ts";
@@ -22,6 +22,8 @@ import { clientOn, openVenue } from "./evm_venue.ts";
 
 const ANN = idOf("ann");
 const [TO, EXIT, THIRD] = ["c1", "c2", "c3"].map((byte) => `0x${byte.repeat(20)}`);
+/** The accounts of `openVenue` have no keys. */
+const draftWindDown = (ledger, evm, options) => draftWithoutTrustee(ledger, evm, { trustee: THIRD, ...options });
 const anvil = skip === false ? await openAnvil(t) : undefined;
 
 function commandsIn(t) {
@@ -156,6 +158,8 @@ t.test("CU120, CU121: a thief who deposits each forged payment again costs a win
 t.test("CU121: after a false entry, the draft names the block before it", { skip }, async (t) => {
   const venue = await openVenue(anvil);
   await venue.credit(ANN, 50n * USD);
+  await t.rejects(draftWithoutTrustee(venue.chain.ledger, venue.evm), { code: "badInput", message: ANN }, "CU141");
+  await t.rejects(draftWindDown(venue.chain.ledger, venue.evm, { trustee: venue.token }), /trustee cannot be/);
   const heights = [];
   for (const amount of [7n * USD, 8n * USD]) {
     const { count, logHash } = await venue.client.status();
@@ -211,11 +215,12 @@ t.test("CU68, CU69, CU72: with all validators gone, a backup gives the owner's r
   const [stale, file, backup, restored] = ["stale.json", "claims.json", "backup", "restored"].map((name) => join(folder, name));
   const windDown = ["wind-down", "--config", config];
   t.hasStrict(await run(...windDown, "--height", `${height}`, "--out", stale), { height, total: "90", shortfall: "0" });
+  await refused(/trustee cannot be/, ...windDown, "--trustee", side.contract);
   await refused(/ends at height/, ...windDown, "--height", "999999");
   await side.deposit(ANN, 7n * USD);
   await refused(/log has changed/, "owner", "wind-down", stale);
   const drafted = await run(...windDown, "--out", file);
-  t.hasStrict(drafted, { total: "97", shortfall: "0", proposal: "none" });
+  t.hasStrict(drafted, { total: "97", toTrustee: "0", shortfall: "0", proposal: "none" });
   await own(side, "wind-down", file);
 
   await runSealstone("store", "backup", data, backup);

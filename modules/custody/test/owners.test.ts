@@ -9,7 +9,8 @@ import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { builderFixture, register } from "../../builders/test/builder_fixture.ts";
 import { TERMS as CHANNEL, openLedger, RECORD_DEPOSIT } from "../../channels/sim/ledger_chain.ts";
-import { idOf } from "../../margin/sim/fixture.ts";
+import { LendingFixture, supply } from "../../lending/sim/fixture.ts";
+import { BTC, DOLLAR, idOf, MarginFixture, op } from "../../margin/sim/fixture.ts";
 import { MemberChain, idOf as memberOf } from "../../members/test/member_chain.ts";
 import { steps } from "../../programs/sim/script.ts";
 import { PARAMETERS, ProgramsFixture, SCRIPT } from "../../programs/test/fixture.ts";
@@ -18,9 +19,12 @@ import { ACME, DEPOSIT, openFixture, USD } from "../../settlement/test/fixture.t
 import { state as statements } from "../../statements/state/index.ts";
 import { windDownOf } from "../client/claims.ts";
 import { exposedAccountsOf } from "../commands/earlier/exposure.ts";
+import { Amounts, sumOf } from "../commands/wind_down/amounts.ts";
 import { holdingsOf } from "../commands/wind_down/holdings.ts";
+import { keylessClaimsOf } from "../commands/wind_down/keyless.ts";
 import { caveatsOf, describeCaveats } from "../commands/wind_down/report.ts";
 import { FEE_ASSET } from "../sim/chain.ts";
+import { isReserved } from "../wire/books.ts";
 import { ANN, fundedFixture } from "./support.ts";
 
 /** What a wind-down gives each account beyond its balance. */
@@ -84,7 +88,7 @@ t.test("CU71: a rollup's bond is its claimant's, and a stake its challenger's", 
   t.same(lockedOf(chain.ledger, ["claimant", "liar"].map(chain.account)), [ROLLUP.bond, before - chain.balanceOf("liar")]);
 });
 
-t.test("CU122: the draft names a rollup's escrow, which goes to the owner, and channels, whose payments it lacks", async (t) => {
+t.test("CU122: the draft names a rollup's escrow, which has no known holder, and channels, whose payments it lacks", async (t) => {
   function caveatsIn(ledger, asset) {
     const leaves = Array.from(holdingsOf(ledger, asset), ([account, amount]) => ({ account, amount, to: `0x${"1".repeat(40)}` }));
     return caveatsOf(ledger, { file: windDownOf({ decimals: 0 }, leaves), asset, withheld: [] });
@@ -98,6 +102,42 @@ t.test("CU122: the draft names a rollup's escrow, which goes to the owner, and c
   const keys = { clientKey: "1".repeat(64), providerKey: "2".repeat(64) };
   chain.as("client").channelOpen({ ...CHANNEL, ...keys, provider: chain.account("provider"), amount0: 25n, amount1: 0n });
   t.match(describeCaveats(caveatsIn(chain.ledger, CHANNEL.asset0)), { length: 1, 0: /^Channels hold 25\. .*without the payments/ });
+});
+
+/** The sums that the owner and the trustee get of the modules' money. */
+function keylessSumsOf(ledger, asset, trustee) {
+  const keyless = new Amounts([...holdingsOf(ledger, asset)].filter(([account]) => isReserved(account)));
+  const { leaves } = keylessClaimsOf(ledger, keyless, { asset, owner: "owner", trustee });
+  t.equal(sumOf(leaves), sumOf(keyless.holders));
+  return ["owner", "trustee"].map((name) => sumOf(leaves.filter(({ to }) => to === name)));
+}
+
+t.test("CU141: a rollup's escrow stops the draft until a trustee is named, and so does a module that states no liabilities", async (t) => {
+  const rollup = new RollupFixture();
+  const { ledger } = rollup.chain;
+  const [venues, burnt] = keylessSumsOf(ledger, ROLLUP_ASSET, "trustee");
+  rollup.send("claimant", "deposit", { amount: 70_000n });
+  t.throws(() => keylessSumsOf(ledger, ROLLUP_ASSET), { code: "badInput", message: /module rollups +70\d{3}.*--trustee/s });
+  const [toOwner, toTrustee] = keylessSumsOf(ledger, ROLLUP_ASSET, "trustee");
+  t.same([toOwner - venues < 1_000n, (toTrustee - burnt) / 1_000n], [true, 70n], "fees come on top");
+
+  const account = moduleAccountOf(200);
+  const owners = { balances: [{ account, amount: 9n }], owed: new Map([[account, undefined]]) };
+  const silent = { modules: { active: [] }, query: () => owners };
+  t.throws(() => keylessClaimsOf(silent, new Amounts([[account, 9n]]), { asset: FEE_ASSET, owner: "owner" }), /--trustee/);
+});
+
+t.test("CU141: insurance funds and fees need no trustee, and neither do positions and loans", async (t) => {
+  const perpetuals = new MarginFixture({ revision: 2 }).open("alice", 500).open("bob", 500);
+  perpetuals.trade("alice", "bob", 1_000);
+  const [before] = keylessSumsOf(perpetuals.ledger, FEE_ASSET);
+  perpetuals.must(["venue", op("giveToFund", { market: BTC, grains: 100 * DOLLAR })]);
+  t.same(keylessSumsOf(perpetuals.ledger, FEE_ASSET), [before + BigInt(100 * DOLLAR), 0n]);
+  const pool = new LendingFixture();
+  pool.must(["carol", supply(3_001)]);
+  pool.second();
+  pool.borrow("alice", { lots: 2_000, dollars: 400 });
+  t.equal(keylessSumsOf(pool.ledger, FEE_ASSET)[1], 0n);
 });
 
 t.test("CU71: the deposit of a watched account is its own", async (t) => {

@@ -32,7 +32,7 @@ import { addressBytesOf } from "../wire/terms.ts";
 
 const ONE = BigInt(DOLLAR);
 const [ANN, BEN, CAT] = ["ann", "ben", "cat"].map(idOf);
-const [EXIT, TO, WALLET, OWNER, TOKEN] = ["exit", "to", "wallet", "owner", "token"].map(addressNamed);
+const [EXIT, TO, WALLET, OWNER, TOKEN, TRUSTEE] = ["exit", "to", "wallet", "owner", "token", "trustee"].map(addressNamed);
 
 /** Returns a function that gives the dollars that each of its names has gained since, to the cent. */
 function gainsIn(t, { ledger }, asset = USD) {
@@ -123,7 +123,7 @@ t.test("CU71: cold money is its account's", async (t) => {
 });
 
 t.test(
-  "CU72: later entries settle records, and money goes to the exit address, or else to its sender, its recipient or the owner",
+  "CU72: later entries settle records, and money goes to the exit address, or else to its sender, its recipient or the trustee",
   async (t) => {
     const fixture = new CustodyFixture();
     const { chain } = fixture;
@@ -158,6 +158,7 @@ t.test(
         entries,
         laterWithdrawals: [later],
         keyClaims: () => OWNER,
+        owner: OWNER,
         trustee: OWNER,
         unpayable: [TOKEN],
       });
@@ -183,6 +184,7 @@ t.test("CU72: a cancelled withdrawal does not go to its recipient", async (t) =>
     entries: [],
     laterWithdrawals: [],
     keyClaims: () => OWNER,
+    owner: OWNER,
     trustee: OWNER,
     unpayable: [],
   });
@@ -207,29 +209,28 @@ t.test("parseWindDown: another spelling gives the same claims, and a changed fil
     t.throws(() => parseWindDown(bad), { code: "badInput" });
 });
 
-t.test(
-  "CU140: an account without an exit address keeps its claim for its present key, and only keyless money goes to the owner",
-  async (t) => {
-    const [first, changed, next, program] = [1, 2, 3, 4].map((byte) => accountFromSeed(new Uint8Array(32).fill(byte)).id);
-    const fixture = new CustodyFixture();
-    for (const account of [first, changed, program, ANN]) fixture.deposit(account, 100n * ONE);
-    const tableOf = (key, value) => ({ list: () => ({ entries: [{ key, value }] }) });
-    const { modules, query, service } = fixture.chain.ledger;
-    const active = [
-      ...modules.active.filter(({ api }) => ![rekey.id, programs.id].includes(api.id)),
-      { api: rekey, tables: { accounts: tableOf({ account: changed }, { key: next }) } },
-      { api: programs, tables: { instances: tableOf({ program }, {}) } },
-    ];
-    const sources = { asset: USD, entries: [], laterWithdrawals: [], keyClaims: () => WALLET, trustee: OWNER, unpayable: [] };
-    const { leaves } = computeClaims({ modules: { active }, query: query.bind(fixture.chain.ledger), service }, sources);
-    const head = { evmChainId: 1, contract: TOKEN, decimals: 6, height: 9, stateRoot: ANN, count: 2, logHash: BEN };
-    const file = parseWindDown(formatWindDown(windDownOf(head, leaves)));
-    t.same(
-      [first, changed, program, ANN].map((id) => claimsOf(file, id).map(({ account, to }) => [account, to])),
-      [[[first, WALLET]], [[next, WALLET]], [[program, OWNER]], [[ANN, OWNER]]],
-    );
-  },
-);
+t.test("CU140: an account without an exit address keeps its claim for its present key, and keyless money needs a trustee", async (t) => {
+  const [first, changed, next, program] = [1, 2, 3, 4].map((byte) => accountFromSeed(new Uint8Array(32).fill(byte)).id);
+  const fixture = new CustodyFixture();
+  for (const account of [first, changed, program, ANN]) fixture.deposit(account, 100n * ONE);
+  const tableOf = (key, value) => ({ list: () => ({ entries: [{ key, value }] }) });
+  const { modules, query, service } = fixture.chain.ledger;
+  const active = [
+    ...modules.active.filter(({ api }) => ![rekey.id, programs.id].includes(api.id)),
+    { api: rekey, tables: { accounts: tableOf({ account: changed }, { key: next }) } },
+    { api: programs, tables: { instances: tableOf({ program }, {}) } },
+  ];
+  const sources = { asset: USD, entries: [], laterWithdrawals: [], keyClaims: () => WALLET, owner: OWNER, unpayable: [] };
+  const ledger = { modules: { active }, query: query.bind(fixture.chain.ledger), service };
+  t.throws(() => computeClaims(ledger, sources), { code: "badInput", message: new RegExp(`${program} +(99|100).*--trustee`, "s") });
+  const { leaves } = computeClaims(ledger, { ...sources, trustee: TRUSTEE });
+  const head = { evmChainId: 1, contract: TOKEN, decimals: 6, height: 9, stateRoot: ANN, count: 2, logHash: BEN };
+  const file = parseWindDown(formatWindDown(windDownOf(head, leaves)));
+  t.same(
+    [first, changed, program, ANN].map((id) => claimsOf(file, id).map(({ account, to }) => [account, to])),
+    [[[first, WALLET]], [[next, WALLET]], [[program, TRUSTEE]], [[ANN, TRUSTEE]]],
+  );
+});
 
 t.test("CU140: on a chain with a bridge only an id that has signed is a key, so no remote account is", async (t) => {
   const { home } = openPair();
@@ -243,6 +244,8 @@ t.test("CU140: on a chain with a bridge only an id that has signed is a key, so 
   ]);
   home.must(["issuer", opening], [signer, [transfer({ to: remote, asset: USD, amount: 1n })]]);
   t.same([remote, idOf(signer)].map(signingKeysOf(home.ledger)), [undefined, idOf(signer)]);
+  const sources = { asset: USD, entries: [], laterWithdrawals: [], keyClaims: () => WALLET, owner: OWNER, unpayable: [] };
+  t.throws(() => computeClaims(home.ledger, sources), { message: remote }, "CU141: the owner does not get the money of such an id");
 });
 
 t.test("CU71: a dividend counts for its holders, before its record and in each block of its payout", async (t) => {

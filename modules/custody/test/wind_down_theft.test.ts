@@ -42,6 +42,7 @@ function openVenue(version: number, options = {}) {
         entries: contract.log.slice(count),
         laterWithdrawals: [],
         keyClaims: () => OWNER,
+        owner: OWNER,
         trustee: OWNER,
         unpayable: [],
         ...more,

@@ -7,9 +7,10 @@ import { custody } from "../../api.ts";
 import type { ClaimLeaf } from "../../crypto/claim_tree.ts";
 import { isMoveTo, type LogEntry, ZERO_ADDRESS } from "../../wire/log.ts";
 import { addressOf, type EvmAddress } from "../../wire/terms.ts";
-import { sumOf } from "./amounts.ts";
+import { Amounts, sumOf } from "./amounts.ts";
 import { holdingsOf } from "./holdings.ts";
 import { signingKeysOf } from "./key_claims.ts";
+import { type KeylessRecipients, keylessClaimsOf } from "./keyless.ts";
 import { type ReadLedger, rowsIn } from "./tables.ts";
 import { type ContractFacts, Withholding } from "./withholding.ts";
 
@@ -20,16 +21,13 @@ export interface Withdrawn {
   readonly amount: bigint;
 }
 
-export interface ClaimSources extends ContractFacts {
-  readonly asset: number;
+export interface ClaimSources extends ContractFacts, KeylessRecipients {
   /** The contract's entries after the module's count. */
   readonly entries: readonly LogEntry[];
   /** Withdrawals in blocks after the ledger's height. Their money is still in its accounts. */
   readonly laterWithdrawals: readonly Withdrawn[];
   /** CU140: the address of what has a key and no address. It is asked only if there is such a claim. */
   keyClaims(): EvmAddress;
-  /** Gets what has neither. */
-  readonly trustee: EvmAddress;
   /** The contract, its predecessors, and the token. */
   readonly unpayable: readonly string[];
 }
@@ -42,7 +40,7 @@ interface Part {
 }
 
 /** `unexplained` is the sum of later payments that match no withdrawal, and `uncollected` what accounts owe beyond all that they have.
- *  `withheld` and `unbounded` are those of `Withholding`. */
+ *  `withheld` and `unbounded` are those of `Withholding`. `entrusted` and the error are those of `keylessClaimsOf`. */
 export function computeClaims(ledger: ReadLedger, sources: ClaimSources) {
   const own = ownFundsOf(ledger, sources.asset);
   const books = new Withholding(ledger, own, sources);
@@ -51,14 +49,18 @@ export function computeClaims(ledger: ReadLedger, sources: ClaimSources) {
   const exits = new Map(rowsIn(ledger, custody, "exits").map(({ account, address }) => [account, addressOf(address)]));
   const isPayable = (to: EvmAddress | undefined): boolean => to !== undefined && to !== ZERO_ADDRESS && !sources.unpayable.includes(to);
   const keyOf = signingKeysOf(ledger);
-  const leaves = [...own, ...parts].map(({ account, amount: gross, to: fallback }): ClaimLeaf => {
+  const keyless = new Amounts();
+  const leaves: ClaimLeaf[] = [];
+  for (const { account, amount: gross, to: fallback } of [...own, ...parts]) {
     const amount = gross - debts.take(account, gross);
     const to = [exits.get(account), fallback].find(isPayable);
     const key = to === undefined && amount > 0n ? keyOf(account) : undefined;
-    if (key === undefined) return { account, to: to ?? sources.trustee, amount };
-    return { account: key, to: sources.keyClaims(), amount, ...(key !== account && { signsFor: account }) };
-  });
-  return { leaves, unexplained, uncollected: sumOf(debts.holders), withheld, unbounded };
+    if (to !== undefined) leaves.push({ account, to, amount });
+    else if (key === undefined) keyless.add(account, amount);
+    else leaves.push({ account: key, to: sources.keyClaims(), amount, ...(key !== account && { signsFor: account }) });
+  }
+  const { leaves: others, entrusted } = keylessClaimsOf(ledger, keyless, sources);
+  return { leaves: [...leaves, ...others], entrusted, unexplained, uncollected: sumOf(debts.holders), withheld, unbounded };
 }
 
 /** What each account has in the ledger, with its waiting credits. */

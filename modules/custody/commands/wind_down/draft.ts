@@ -7,7 +7,7 @@ import { type ContractReader, type EvmProvider, PAGE_MAX, readContract } from ".
 import { EvmError } from "../../client/evm_error.ts";
 import { logHashesOf } from "../../crypto/hashes.ts";
 import { keyClaimsAddressOf } from "../../crypto/key_claims.ts";
-import type { LogEntry, LogHead } from "../../wire/log.ts";
+import { type LogEntry, type LogHead, ZERO_ADDRESS } from "../../wire/log.ts";
 import { addressOf, type EvmAddress } from "../../wire/terms.ts";
 import { type BlockLedger, BlockSearch, type ChoiceFacts, findRefusal, type Refusal } from "./block_choice.ts";
 import { computeClaims, type Withdrawn } from "./claims.ts";
@@ -18,6 +18,8 @@ import { type ReadLedger, rowsIn } from "./tables.ts";
 export interface DraftOptions {
   /** Default: the module's. */
   readonly contract?: EvmAddress | undefined;
+  /** CU141: gets the customers' money that no address and no key can claim. Default: such money stops the draft. */
+  readonly trustee?: EvmAddress | undefined;
   /** Uses a state with a true log even if its claims may pay a thief. */
   readonly acceptShortfall?: boolean | undefined;
   /** Replays up to an earlier block, so that a refusal can name a usable one. Undefined: that state is no longer kept. */
@@ -37,7 +39,7 @@ export async function draftWindDown(ledger: ReadLedger & Pick<Ledger, "height" |
   const [applied] = rowsIn(ledger, custody, "log");
   if (terms === undefined || applied === undefined) throw new EvmError("badInput", `The chain has no custody at height ${ledger.height}.`);
   const { asset, decimals, evmChainId } = terms;
-  const { contract = addressOf(terms.contract), laterWithdrawals = [] } = options;
+  const { contract = addressOf(terms.contract), laterWithdrawals = [], trustee } = options;
   const reader = readContract(evm, { evmChainId, contract });
   const summary = await reader.summary();
   if (summary.version === 1 || summary.phase === "moved" || summary.phase === "unopened")
@@ -57,19 +59,21 @@ export async function draftWindDown(ledger: ReadLedger & Pick<Ledger, "height" |
     throw new EvmError(isTrue ? "badInput" : "otherLog", `${REASONS[refusal.reason]} ${advice}`);
   }
   const unpayable = [contract, addressOf(terms.contract), summary.predecessor ?? contract, summary.token];
+  if (trustee !== undefined && [ZERO_ADDRESS, ...unpayable].includes(trustee))
+    throw new EvmError("badInput", "The trustee cannot be the zero address, a custody contract or the token. Name a wallet.");
   let keyed: { readonly code: string; readonly address: EvmAddress } | undefined;
   function keyClaims(): EvmAddress {
     const code = keyed?.code ?? keyClaimsCodeOf({ contract, token: summary.token });
     keyed ??= { code, address: keyClaimsAddressOf(code) };
     return keyed.address;
   }
-  const sources = { ...facts, entries, laterWithdrawals, keyClaims, trustee: summary.owner as EvmAddress, unpayable };
-  const { leaves, withheld, unexplained, uncollected } = computeClaims(ledger, sources);
+  const sources = { ...facts, entries, laterWithdrawals, keyClaims, owner: summary.owner as EvmAddress, trustee, unpayable };
+  const { leaves, entrusted, withheld, unexplained, uncollected } = computeClaims(ledger, sources);
   if (keyed !== undefined) await requireDeployable(evm, keyed.code);
   const { count, logHash } = summary;
   const head = { evmChainId, contract, decimals, height: ledger.height, stateRoot: ledger.root, count, logHash };
   const file = windDownOf(keyed === undefined ? head : { ...head, keyClaimsCode: keyed.code }, leaves);
-  return { file, summary, unexplained, uncollected, caveats: caveatsOf(ledger, { file, asset, withheld }) };
+  return { file, summary, entrusted, unexplained, uncollected, caveats: caveatsOf(ledger, { file, asset, withheld }) };
 }
 
 async function findUsableHeight(

@@ -34,6 +34,7 @@ const WIND_DOWN = {
   "--height <height>": { about: "use the state after this block; default: the last final one", parse: integer(0, Number.MAX_SAFE_INTEGER) },
   "--accept-shortfall": "use this block even if its claims may pay a thief, at all customers' cost",
   "--contract <address>": { about: "the successor, if the funds have moved since that block", parse: address },
+  "--trustee <address>": { about: "who gets, and must pass on, customers' money that has no address and no known key", parse: address },
   ...EVM_NODE,
 } as const;
 const CLAIM = {
@@ -92,8 +93,8 @@ async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly Node
       if (error instanceof StateNotKept) return undefined;
       throw error;
     });
-  const options = { contract: input.contract, acceptShortfall: input.acceptShortfall, laterWithdrawals, replayTo };
-  const { file, summary, unexplained, uncollected, caveats } = await draftWindDown(ledger, evm, options);
+  const options = { contract: input.contract, trustee: input.trustee, acceptShortfall: input.acceptShortfall, laterWithdrawals, replayTo };
+  const { file, summary, entrusted, unexplained, uncollected, caveats } = await draftWindDown(ledger, evm, options);
   const shown = (units: bigint): string => formatUnits(units, file.decimals);
   if (input.out !== undefined)
     await writeFile(input.out, formatWindDown(file), { flag: "wx" }).catch((cause: unknown) => {
@@ -114,6 +115,7 @@ async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly Node
     claims: file.claims.length,
     total: shown(file.total),
     toOwner: shown(sumOf(claimsOf(file, owner))),
+    toTrustee: shown(entrusted),
     toKeys: shown(sumOf(file.claims.filter((each) => needsKey(file, each)))),
     shortfall: shown(file.total > funds ? file.total - funds : 0n),
     proposal: proposed === undefined ? "none" : isSame ? "same" : "different",
@@ -121,7 +123,7 @@ async function windDown(input: InputOf<typeof WIND_DOWN>, modules: readonly Node
   const table = formatTable(Object.entries(result).map(([name, value]) => [`${name}:`, `${value}`]));
   print(input, { ...result, ...caveats }, [table, ...describeCaveats(caveats)].join("\n\n"));
   if (result.proposal === "different")
-    throw usageFailure("the owner has proposed other claims; compare the height and the lines of its file");
+    throw usageFailure("the owner has proposed other claims; compare the height, the trustee and the lines of its file");
 }
 
 async function claim(input: InputOf<typeof CLAIM>): Promise<void> {

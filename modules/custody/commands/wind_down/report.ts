@@ -10,7 +10,7 @@ import type { Deposit } from "./withholding.ts";
 /** In whole units. */
 export interface Caveats {
   readonly withheld: readonly (Omit<Deposit, "amount"> & { readonly amount: string })[];
-  /** The part of the owner's claims that lies in a module which names no holder for it. */
+  /** What lies in a module that names no holder for it. It goes to the owner or the trustee (CU141). */
   readonly inModules: readonly { readonly module: string; readonly amount: string }[];
   readonly inChannels: string;
 }
@@ -42,10 +42,10 @@ export function describeCaveats({ withheld, inModules, inChannels }: Caveats): r
       ...(withheld.length > ROWS_SHOWN ? [`--json lists all ${withheld.length}.`] : []),
     ],
     inModules.length > 0 && [
-      "The chain knows no holder of this money, so it is part of `toOwner`:",
+      "The chain knows no holder of this money, so it is part of `toOwner` or `toTrustee`:",
       formatTable([["Module", "Amount"], ...inModules.map(({ module, amount }) => [module, amount])]),
-      "The owner must pass on what belongs to customers, as in hidden pools, rollups and private transfers (`validity`).",
-      "Nothing enforces that, and no command lets a holder prove such a balance to the owner.",
+      "The trustee must pass on what belongs to customers, as in hidden pools, rollups and private transfers (`validity`).",
+      "Nothing enforces that, and no command lets a holder prove such a balance to the trustee.",
     ],
     inChannels !== "0" && [
       `Channels hold ${inChannels}. Each party gets its amount as on the chain, without the payments made off the chain.`,

@@ -57,6 +57,7 @@ function draft({ venue, books }: Player) {
     laterWithdrawals: books.withdrawals.filter((each) => each.height > height),
     // Every person has an exit address.
     keyClaims: () => VENUE_WALLET,
+    owner: VENUE_WALLET,
     trustee: VENUE_WALLET,
     unpayable: [venue.first.contract],
   });
