@@ -7,18 +7,22 @@ import type { OperationOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { governAll } from "../../venue/client/govern.ts";
 import type { AnnounceResult } from "../../venue/client/index.ts";
-import { encodePayments, PAYMENTS_MAX, type Payment } from "../wire/repayments.ts";
+import { readState } from "../../venue/client/views.ts";
+import { margin } from "../api.ts";
+import { decodePayments, encodePayments, PAYMENTS_MAX, type Payment } from "../wire/repayments.ts";
 import { grainsOf, type MarginContext, subaccountOf } from "./context.ts";
 import { type LossesView, type LossQuery, readLosses } from "./losses.ts";
 
 /** So many fit into one transaction, and take half of a key's announcements. */
 const ACCOUNTS_MAX = 32 * PAYMENTS_MAX;
+const READING = { what: "Earlier repayments could not be read" };
+const ON_TOP = "To pay the row on top of that, add --allow-repaid, or allowRepaid: true in the SDK.";
 
 export interface Repayment {
   /** The perpetual whose fund pays. */
   readonly market: MarketName;
   readonly payments: readonly { readonly owner: string; readonly subaccount: number; readonly amount: string }[];
-  /** Also pays accounts that were repaid another amount before. Default: such a row is refused. */
+  /** Also pays accounts that were repaid another amount before, or for which one is announced. Default: such a row is refused. */
   readonly allowRepaid?: boolean | undefined;
 }
 
@@ -28,9 +32,11 @@ export interface RepaymentsClient {
   /** The most that a perpetual's insurance fund can repay now. */
   repayable(market: MarketName): Promise<string>;
   /** For a key of the venue: pays up to 768 margin accounts from an insurance fund, or announces that, 24 in each announcement.
-   *  The chain makes no payment twice. `total` is without those that it has made, which `skipped` counts. */
+   *  The chain makes no payment twice. `total` is without those that it has made or that are announced, which `skipped` counts. */
   repay(repayment: Repayment & OperationOptions): Promise<AnnounceResult & { readonly total: string; readonly skipped: number }>;
 }
+
+type Comparison = Pick<Repayment, "allowRepaid"> & { readonly quote: TradedAsset };
 
 export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
   async function fundOf(name: MarketName) {
@@ -51,16 +57,20 @@ export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
       if ((await context.version()) === 1) throw inputError("A repayment needs version 2 of margin. Bring the chain up to date first.");
       const { market, quote, symbol, repayable } = await fundOf(name);
       const payments = await paymentsOf(context, given, quote);
-      const open = await unpaidOf(context, payments, { quote, allowRepaid });
-      if (open.size === 0)
-        throw inputError("These payments were made already. To make one again on purpose, change its amount and add --allow-repaid.");
+      // The announcements come first, so that one which runs meanwhile is found as paid.
+      const fresh = await unannouncedOf(context, payments, { quote, allowRepaid });
+      const open = await unpaidOf(context, fresh, { quote, allowRepaid });
+      if (open.size === 0) {
+        const done = fresh.length < payments.length ? "announced or made" : "made";
+        throw inputError(`These payments were ${done} already. To make one again on purpose, change its amount and add --allow-repaid.`);
+      }
       const grains = [...open].reduce((sum, payment) => sum + BigInt(payment.grains), 0n);
       const total = formatGrains(quote, grains);
       if (grains > repayable)
         throw inputError(`The payments add up to ${total}, and the fund of ${symbol} can repay ${formatGrains(quote, repayable)} now.`);
       // A list keeps its paid rows, since the chain knows what it paid before version 5 only by the bytes of whole lists.
       const operations = Array.from({ length: Math.ceil(payments.length / PAYMENTS_MAX) }, (_, index) => index * PAYMENTS_MAX)
-        .map((first) => payments.slice(first, first + PAYMENTS_MAX))
+        .map((first) => payments.slice(first, first + PAYMENTS_MAX).filter((payment) => fresh.includes(payment)))
         .filter((list) => list.some((payment) => open.has(payment)))
         .map((list) => context.module.operations.repayFromFund({ market, asset: quote.asset, payments: encodePayments(list) }));
       return { ...(await governAll(context.client, operations, how)), total, skipped: payments.length - open.size };
@@ -68,27 +78,61 @@ export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
   };
 }
 
+/** Leaves out the payments that wait in an announcement for any fund, approved or not. */
+async function unannouncedOf(context: MarginContext, payments: readonly Payment[], { quote, allowRepaid }: Comparison) {
+  const { repayFromFund } = margin.operations;
+  const waiting = (await readState(context.client)).announcements.flatMap(({ announcement, module, operation, payload }) => {
+    const input = module === margin.id && operation === repayFromFund.number ? repayFromFund.decode(payload, 0) : undefined;
+    return input?.asset === quote.asset ? (decodePayments(input.payments) ?? []).map((each) => ({ ...each, announcement })) : [];
+  });
+  return payments.filter(({ owner, subaccount, grains }) => {
+    const own = waiting.filter((each) => each.owner === owner && each.subaccount === subaccount);
+    if (own.some((each) => each.grains === grains)) return false;
+    const [other] = own;
+    if (other === undefined || allowRepaid === true) return true;
+    throw inputError(
+      `Announcement ${other.announcement} repays ${formatGrains(quote, other.grains)} to subaccount ${subaccount} of ${owner}. ` +
+        `Have it struck, or remove the row. ${ON_TOP}`,
+    );
+  });
+}
+
 async function unpaidOf(
   context: MarginContext,
   payments: readonly Payment[],
-  { quote, allowRepaid }: Pick<Repayment, "allowRepaid"> & { readonly quote: TradedAsset },
+  { quote, allowRepaid }: Comparison,
 ): Promise<ReadonlySet<Payment>> {
   const unpaid = new Set(payments);
-  if ((await context.version()) < 5) return unpaid;
+  if ((await context.version()) < 5) {
+    if (allowRepaid === true || payments.length === 0 || !(await hasRepaid(context, quote))) return unpaid;
+    throw inputError(
+      "A fund has repaid before, and this version of margin does not record whom, so the rows cannot be compared. " +
+        "Remove the paid rows, and add --allow-repaid, or allowRepaid: true in the SDK.",
+    );
+  }
   const { repayments } = context.module;
-  const reading = { what: "Earlier repayments could not be read" };
   for (const payment of payments) {
     const { owner, subaccount } = payment;
-    const [earlier] = orThrow(await repayments.list({ prefix: { owner, subaccount }, count: 1 }), reading).value.entries;
+    const [earlier] = orThrow(await repayments.list({ prefix: { owner, subaccount }, count: 1 }), READING).value.entries;
     if (earlier === undefined) continue;
-    if (orThrow(await repayments.get(payment), reading).value !== undefined) unpaid.delete(payment);
+    if (orThrow(await repayments.get(payment), READING).value !== undefined) unpaid.delete(payment);
     else if (allowRepaid !== true)
       throw inputError(
-        `Subaccount ${subaccount} of ${owner} was repaid ${formatGrains(quote, earlier.key.grains)} before. Remove its row. ` +
-          "To pay the row on top of that, add --allow-repaid, or allowRepaid: true in the SDK.",
+        `Subaccount ${subaccount} of ${owner} was repaid ${formatGrains(quote, earlier.key.grains)} before. Remove its row. ${ON_TOP}`,
       );
   }
   return unpaid;
+}
+
+/** Whether the fund of any contract in this asset remembers a list. */
+async function hasRepaid(context: MarginContext, { asset }: TradedAsset): Promise<boolean> {
+  const { listings, fundStates } = context.module;
+  for (const { market } of (await context.contracts()).filter((each) => each.asset === asset)) {
+    const listing = orThrow(await listings.get({ market }), READING).value;
+    const state = listing && orThrow(await fundStates.get({ subaccount: listing.fund }), READING).value;
+    if (state !== undefined && state.paidLists.length > 0) return true;
+  }
+  return false;
 }
 
 async function paymentsOf(context: MarginContext, given: Repayment["payments"], quote: TradedAsset): Promise<readonly Payment[]> {

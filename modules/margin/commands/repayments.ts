@@ -19,7 +19,7 @@ export const REPAYMENT_COMMANDS: CommandTable = {
     input: {
       ...MARKET,
       "<file>": "CSV with the columns owner, subaccount and amount, as `perp losses --out` writes it",
-      "--allow-repaid": "also pay accounts that were repaid another amount before",
+      "--allow-repaid": "also pay accounts that were repaid another amount before, or for which one is announced",
     },
     examples: ["perp contract repay BTC-PERP claims.csv --from 0"],
     async run(client, { market, file, allowRepaid }) {
@@ -27,7 +27,7 @@ export const REPAYMENT_COMMANDS: CommandTable = {
       return client.repay({ market, payments, allowRepaid, prove: false });
     },
     text({ total, skipped, announcements }, { market }) {
-      const what = `${total} from the fund of ${market}${skipped === 0 ? "" : ` (rows that were paid before: ${skipped})`}`;
+      const what = `${total} from the fund of ${market}${skipped === 0 ? "" : ` (rows that were paid or announced before: ${skipped})`}`;
       const numbers = announcements.map(({ announcement }) => announcement).join(", ");
       return numbers === "" ? `repaid ${what}` : `announced the repayment of ${what} as number ${numbers}; see: sealstone venue show`;
     },

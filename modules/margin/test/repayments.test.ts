@@ -1,7 +1,9 @@
 /** Repayments from an insurance fund on the real ledger, and the file that lists them. */
 
 import t from "tap";
-import { announcementOf } from "../../../types/venue/announcement.ts";
+import { testnetAccount } from "../../../client/index.ts";
+import { FAST, openVenue as openNode } from "../../../test/integrations/ccxt/local_venue.ts";
+import { announcementOf, encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../venue/api.ts";
 import { describeAnnouncement } from "../../venue/wire/description.ts";
 import { margin } from "../api.ts";
@@ -96,6 +98,45 @@ t.test("X283, X64: a repayment is announced in the clear, and the guardian can s
     total: "900 USD",
     payment1: `900 USD to ${idOf("alice")}/0`,
   });
+});
+
+/** Account 0 is the venue's key, and its `repay` pays these amounts to the accounts from 1 on. */
+async function openSdk(t, { version, delayMs }) {
+  const node = openNode(t, { revision: 5, version, signers: { keys: encodeKeys([idOf("venue"), testnetAccount(0).id]), delayMs } });
+  const perps = node.clientOf(0).margin;
+  const traders = [1, 2].map((index) => node.clientOf(index).margin);
+  for (const trader of traders) await trader.deposit({ amount: "100", ...FAST });
+  for (const market of ["BTC-PERP", "ETH-PERP"]) await perps.giveToFund({ market, amount: "1000", ...FAST });
+  const rowsOf = (amounts) => amounts.map((amount, at) => ({ owner: testnetAccount(at + 1).id, subaccount: 1, amount }));
+  return {
+    ...node,
+    repay: (amounts, more) => perps.repay({ market: "BTC-PERP", payments: rowsOf(amounts), ...FAST, ...more }),
+    equities: () => Promise.all(traders.map(async (trader) => Number((await trader.health()).equity))),
+  };
+}
+
+t.test("X283: the SDK compares a file with the waiting announcements of all funds, and sends nothing if it cannot", async (t) => {
+  for (const version of [4, 5]) {
+    const { repay, equities, fixture, faults } = await openSdk(t, { version, delayMs: 3_000 });
+    await repay(["5"]);
+    await t.rejects(repay(["5"]), /announced or made already/);
+    await t.rejects(repay(["6", "7"], { market: "ETH-PERP" }), /Announcement 1 repays 5.*--allow-repaid/);
+    faults.answer = (url) => (url.includes("venue/queries/status") ? new Response("", { status: 404 }) : undefined);
+    await t.rejects(repay(["6", "7"]), /venue could not be read/);
+    faults.answer = undefined;
+    t.match(await repay(["5", "7"]), { total: /^7/, skipped: 1, announcements: { length: 1 } });
+    await repay(["1"], { allowRepaid: true });
+    for (let second = 0; second < 6; second++) fixture.second();
+    t.same(await equities(), [106, 107]);
+  }
+});
+
+t.test("X283: before version 5, the SDK refuses a later repayment that it cannot compare", async (t) => {
+  const { repay, equities } = await openSdk(t, { version: 4, delayMs: 0 });
+  await repay(["5"]);
+  await t.rejects(repay(["5", "7"], { market: "ETH-PERP" }), /cannot be compared/);
+  await repay(["1"], { allowRepaid: true });
+  t.same(await equities(), [106, 100]);
 });
 
 t.test("parseClaims: a spreadsheet's spelling gives the same payments, and a doubtful amount is refused", async (t) => {
