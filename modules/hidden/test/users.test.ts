@@ -15,6 +15,7 @@ import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../scripts/docs/open_page.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { pressForms } from "../../../test/client/dashboard/halted_forms.ts";
 import { checkLayout } from "../../../test/client/dashboard/layout.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
@@ -304,6 +305,24 @@ async function checkPage(t, { net }) {
   t.same(errors, []);
 }
 
+async function checkHalt(t, { net }) {
+  await using browser = await openBrowser(executable ?? "");
+  browser.setDefaultTimeout(WAIT_MS_MAX);
+  const page = await browser.newPage();
+  await page.setViewportSize(DESK);
+  await page.goto(await net.openDashboard());
+  await openPage(page, "Hidden");
+  await page.getByRole("button", { name: "Use a test account" }).click();
+  await page.getByLabel("Public amount (ETH)").waitFor();
+  await net.pause(1);
+  const account = page.getByRole("region", { name: "Your hidden account" });
+  t.same(await pressForms(account), ["Move in", "Move out", "Move in", "Move out", "Buy", "Sell"]);
+  await page.getByRole("button", { name: `2: ${PERPETUAL}` }).click();
+  await page.getByRole("button", { name: "Take over" }).waitFor();
+  t.same(await pressForms(account), ["Move in", "Move out", "Renew the band", "Take over"]);
+  await net.resume(1);
+}
+
 t.test("hidden pools on real validators", { skip: OWN_RUNTIME === "deno" && "runs on Node" }, async (t) => {
   const fixture = await openFixture(t);
   t.jobs = 4;
@@ -322,4 +341,5 @@ t.test("hidden pools on real validators", { skip: OWN_RUNTIME === "deno" && "run
       .then(() => check("HO22: a node cannot choose a value, a band, an opened position or a market's terms", checkMarginLies))
       .then(() => check("PM11, PM12: when the price falls, a keeper renews and a taker takes over the offline owner", checkFall)),
   ]);
+  await check("LG16: during a halt no form of either kind of pool sends", checkHalt, { skip: hasNoBrowser });
 });

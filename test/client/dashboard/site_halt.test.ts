@@ -2,12 +2,16 @@
  *  responding while the other is frozen. If SCREENSHOTS names a directory, pictures go there. The tests run in order. */
 
 import t from "tap";
+import { lending } from "../../../client/index.ts";
 import { setAgent } from "../../../client/market_operations.ts";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { FAST, serveVenue, until } from "../../../modules/margin/test/served_venue.ts";
+import { openPage } from "../../../scripts/docs/open_page.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { hasNoBrowser } from "../../testnet/example_page.ts";
-import { createWallet, openCustomer, serveSite } from "./site_browser.ts";
+import { pressForms } from "./halted_forms.ts";
+import { createWallet, openCustomer, serveSite, WALLET } from "./site_browser.ts";
+import { startSiteChain } from "./site_chain.ts";
 import { button, chooseLogin, enterKey, positions, shoot, visit } from "./site_steps.ts";
 
 t.setTimeout(600_000);
@@ -30,10 +34,13 @@ function recordSigning(): void {
 }
 
 t.test("a trader's page, before and during a halt", { skip: hasNoBrowser }, async (t) => {
-  await using venue = await serveVenue("margin", { validators: 2 });
+  await using venue = await serveVenue("lending", { validators: 2 });
   const [operator, trader, maker] = [0, TRADER, 2].map((index) => venue.clientOf(index));
   await operator.margin.openContract({ feed: "BTC/USD", tick: "0.5", lot: "0.001", ...FAST });
+  await operator.markets.open({ symbol: "BTC/USD", tick: "0.5", lot: "0.001", ...FAST });
+  await operator.use(lending).lending.setCollateral({ market: "BTC/USD", haircut: "10%", cap: "1000000", ...FAST });
   await venue.setMark("50000.0");
+  await trader.use(lending).lending.supply({ amount: "100", ...FAST });
   await Promise.all([trader.margin.deposit({ amount: "1000", ...FAST }), maker.margin.deposit({ amount: "500000", ...FAST })]);
   // On a busy machine the reporters are late at times, and the contract then takes no new position.
   const place = (client, side, order) =>
@@ -61,8 +68,51 @@ t.test("a trader's page, before and during a halt", { skip: hasNoBrowser }, asyn
   await t.test("LG15: the dialog of TP/SL lists all that it changes, and leaves only what it shows", (t) => checkProtection(t, scene));
   await t.test("LG5: after its agents were revoked, the next order renews them", (t) => checkRenewal(t, scene));
   await t.test("LG16: during a halt no control sends, but for a cancel", (t) => checkHalt(t, scene));
+  await t.test("LG16: neither does a form of lending, on the dashboard", (t) => checkLending(t, scene));
   t.same(customer.errors, []);
 });
+
+t.test("LG16: without a live node, the site neither deposits nor withdraws", { skip: hasNoBrowser }, async (t) => {
+  const chain = await startSiteChain(t);
+  const { seed } = await chain.newCustomer();
+  const { url } = await serveSite(t, ["--node", chain.url]);
+  const asked = [];
+  async function answer({ method }) {
+    asked.push(method);
+    return method === "eth_requestAccounts" ? { result: [`0x${"5".repeat(40)}`] } : { error: { code: 4_900, message: "Disconnected." } };
+  }
+  await using customer = await openCustomer({ answer });
+  const { page } = customer;
+  await page.goto(`${url}/#/transfers`);
+  await chooseLogin(page, "Use my recovery key");
+  await enterKey(page, seed);
+  await page.getByRole("region", { name: "Exit address" }).waitFor();
+  await button(page, WALLET).click();
+  await chain.node.stop();
+  const panel = page.locator(".panel", { has: page.getByRole("navigation", { name: "Direction" }) });
+  t.same(await pressForms(panel), ["Deposit USD"]);
+  await page.getByRole("link", { name: "Withdraw" }).click();
+  await page.getByRole("form", { name: "Withdraw" }).waitFor();
+  t.same(await pressForms(panel), ["Withdraw USD"]);
+  t.notOk(asked.includes("eth_sendTransaction"));
+  await page.route(`${chain.url}/**`, () => {});
+  await page.reload();
+  t.equal(await button(page, "Withdraw USD").getAttribute("aria-disabled"), "true", "nor before a node has responded at all");
+});
+
+async function checkLending(t, { page, net, signed }) {
+  await page.goto(await net.openDashboard());
+  await openPage(page, "Lending");
+  await page.getByLabel("Seed of your account").fill(toHex(testnetSeed(TRADER)));
+  await button(page, "Use this seed").click();
+  const account = page.getByRole("region", { name: "Your account in the USD pool" });
+  await account.getByText(/^(99|100)\.\d+/).waitFor();
+  await net.pause(1);
+  signed.length = 0;
+  t.same(await pressForms(account), ["Supply", "Redeem", "Post", "Release", "Borrow", "Repay"]);
+  t.same(signed, []);
+  await net.resume(1);
+}
 
 async function checkProtection(t, { page, trader }) {
   await positions(page).getByText("55,000.0 +1 / 48,000.0 +1").click();
