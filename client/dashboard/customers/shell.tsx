@@ -50,7 +50,8 @@ export interface ShellProps {
 export function Shell({ venue, pages, Inbox, session, connection }: ShellProps) {
   const { page, name } = useStore(route);
   const { node, trouble, isProven } = useStore(connection);
-  useHold(trouble);
+  // LG16: a node that has not responded yet is not known to be live.
+  useHold(isProven ? trouble : "Connecting");
   const login = useStore(session.login);
   const open = pages.find(({ path }) => path === page) ?? pages[0];
   useEffect(() => {
