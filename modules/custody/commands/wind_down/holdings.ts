@@ -18,7 +18,7 @@ interface ScaledAsset {
   readonly scale: bigint;
 }
 
-const MARGIN_ACCOUNT = moduleAccountOf(margin.id);
+export const MARGIN_ACCOUNT = moduleAccountOf(margin.id);
 
 /** In smallest units. Positions count as closed at their marks. */
 export function holdingsOf(ledger: ReadLedger, asset: number): Map<AccountId, bigint> {

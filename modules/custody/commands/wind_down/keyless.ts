@@ -4,15 +4,14 @@ import type { Holder } from "../../../../ledger/modules/interface.ts";
 import { formatTable } from "../../../../node/command/result.ts";
 import { formatUnits } from "../../../../types/assets/units.ts";
 import { MARKETS_ACCOUNT } from "../../../../types/markets/markets.ts";
-import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { STORAGE_DEPOSIT_ACCOUNT } from "../../../../types/transactions/transaction.ts";
-import { margin } from "../../../margin/api.ts";
 import { custody } from "../../api.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { ClaimLeaf } from "../../crypto/claim_tree.ts";
 import { isReserved } from "../../wire/books.ts";
 import type { EvmAddress } from "../../wire/terms.ts";
 import { Amounts, sumOf } from "./amounts.ts";
+import { MARGIN_ACCOUNT } from "./holdings.ts";
 import { type ReadLedger, rowsIn } from "./tables.ts";
 
 export interface KeylessRecipients {
@@ -23,7 +22,7 @@ export interface KeylessRecipients {
 }
 
 /** After `holdingsOf` has paid the traders, these hold only insurance funds, fees, and the deposits for accounts. */
-const VENUE_ACCOUNTS = [MARKETS_ACCOUNT, moduleAccountOf(margin.id), STORAGE_DEPOSIT_ACCOUNT];
+const VENUE_ACCOUNTS = [MARKETS_ACCOUNT, MARGIN_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT];
 const ROWS_SHOWN = 20;
 
 /** `entrusted` is the sum of the trustee's leaves. Throws EvmError if there is customers' money and no trustee. */
