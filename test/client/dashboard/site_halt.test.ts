@@ -97,7 +97,9 @@ t.test("LG16: without a live node, the site neither deposits nor withdraws", { s
   t.notOk(asked.includes("eth_sendTransaction"));
   await page.route(`${chain.url}/**`, () => {});
   await page.reload();
-  t.equal(await button(page, "Withdraw USD").getAttribute("aria-disabled"), "true", "nor before a node has responded at all");
+  for (const label of ["Amount (USD)", /^Recipient/]) await page.getByLabel(label).fill("1");
+  await page.keyboard.press("Enter");
+  t.match(await panel.locator(".failed").textContent(), /^Nothing was sent/, "nor before a node has responded at all");
 });
 
 async function checkLending(t, { page, net, signed }) {
