@@ -4,6 +4,12 @@ import type { BookLevel, Side } from "../types/markets/markets.ts";
 import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize, type TradedAsset } from "./catalog.ts";
 import { type Decimal, InputError } from "./units.ts";
 
+/** CL61: a contract's mark or a spot market's last mean price, and how much worse a best price may be. Both are in ticks. */
+export interface ProvenPrice {
+  readonly price: number;
+  readonly spread: number;
+}
+
 export interface PreviewedOrder {
   readonly side: Side;
   readonly size: Decimal;
@@ -15,6 +21,8 @@ export interface PreviewedOrder {
   readonly book?:
     | { readonly bids: readonly BookLevel[]; readonly asks: readonly BookLevel[]; readonly mark?: number | undefined }
     | undefined;
+  /** For a market order, if `book` is not trusted. The book can then neither move its limit far nor make it fail here. */
+  readonly proven?: ProvenPrice | undefined;
   /** The subaccount's holding of the quote asset, whose volume selects the fee tier. Left out: the first tier. */
   readonly holding?: { readonly volume?: number | undefined; readonly volumeBefore?: number | undefined } | undefined;
 }
@@ -51,7 +59,7 @@ export function previewOrder(market: MarketInfo, order: PreviewedOrder): OrderPr
   const lots = parseSize(market, order.size);
   const opposite = (side === "buy" ? book?.asks : book?.bids) ?? [];
   const ticks = order.price === undefined ? marketPriceOf(market, order) : parsePrice(market, order.price);
-  requireMinimum(market, { lots, ticks: countedPriceOf(market, order, ticks) });
+  requireMinimum(market, { lots, ticks: Math.max(countedPriceOf(market, order, ticks), order.proven?.price ?? 0) });
   const value = grainsOf(market, { price: ticks, size: lots });
   const volume = Math.max(holding?.volume ?? 0, holding?.volumeBefore ?? 0);
   const { takerPpm = 0, makerPpm = 0 } = feeLevels.findLast(({ fromUnits }) => volume >= fromUnits * quote.unit) ?? {};
@@ -88,8 +96,14 @@ export function bestPriceFor(side: Side, book: PreviewedOrder["book"]): number |
   return side === "buy" ? Math.max(best, Math.min(book.mark, bid ?? PRICE_MAX)) : Math.min(best, Math.max(book.mark, ask ?? 0));
 }
 
-function marketPriceOf(market: MarketInfo, { side, book, slippagePpm = SLIPPAGE_PPM }: PreviewedOrder): number {
-  const best = bestPriceFor(side, book);
+/** CL61: a reported price, or the worst that `proven` allows in its place. Without a reported one it is the proven price. */
+export function nearProven(side: Side, reported: number | undefined, proven: ProvenPrice | undefined): number | undefined {
+  if (reported === undefined || proven === undefined) return reported ?? proven?.price;
+  return side === "buy" ? Math.min(reported, proven.price + proven.spread) : Math.max(reported, proven.price - proven.spread);
+}
+
+function marketPriceOf(market: MarketInfo, { side, book, proven, slippagePpm = SLIPPAGE_PPM }: PreviewedOrder): number {
+  const best = nearProven(side, bestPriceFor(side, book), proven);
   if (best === undefined)
     throw new InputError(
       `nobody ${side === "buy" ? "sells" : "buys"} in ${market.symbol} now; give a price (--price) to place a resting order`,

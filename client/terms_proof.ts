@@ -15,6 +15,7 @@ import type { ResponseOf } from "../types/rpc/route.ts";
 import { type Field, type Infer, t } from "../types/schema/index.ts";
 import type { Catalog } from "./catalog.ts";
 import { catalogOfTerms } from "./genesis_assets.ts";
+import type { ProvenPrice } from "./market_preview.ts";
 
 export type TermsProof = ResponseOf<typeof termsProofRoute>;
 
@@ -29,6 +30,9 @@ const ZERO = new Uint8Array(32);
 /** Of the ledger's assets, and of the markets' assets and markets. */
 const FIXED_DEPTH = 16;
 const FEED_SYMBOL_LENGTH_MAX = 25;
+/** CL61: how much worse than a proven price a best price may be and still count, in millionths. */
+const SPREAD_PPM = 20_000;
+const MINUTE_MS = 60_000;
 
 const below = ({ index, levels }: Position, child: number, depth: number): Position => ({
   index: index * 2 ** depth + child,
@@ -95,20 +99,38 @@ export function provenCatalogOf(
   return catalogOfTerms({ feeAsset, assets }, { markets: listed, traded: rowsOf(proof.traded, TRADED) });
 }
 
-/** CL61: by market, with marks in ticks. */
+/** CL61: by market, with prices in ticks. */
 export interface ProvenMarks {
   readonly perpetuals: ReadonlyMap<unknown, { readonly mark: number; readonly initialPpm: number; readonly fundingSum: bigint }>;
-  readonly series: ReadonlyMap<unknown, { readonly mark: number }>;
+  /** It lacks a contract without a mark, and a spot market that has never traded. */
+  readonly prices: ReadonlyMap<unknown, ProvenPrice>;
+  /** All spot markets. The slot is the market's number. */
+  readonly spots: readonly Readonly<Record<"slot" | "quote", number>>[];
 }
 
 /** Undefined: the proof does not lead to this root. */
-export function provenMarksOf(proof: ResponseOf<typeof marksProofRoute>, root: StateRoot): ProvenMarks | undefined {
-  if (!areDeclared(proof, MARKS_TABLES, fromHex(root))) return undefined;
-  const rates = entriesOf(proof.contracts, { ...ENTRY, initialPpm: [48, t.u32] } as const);
-  const marks = entriesOf(proof.marks, { ...ENTRY, mark: [16, t.u32], fundingSum: [20, t.u128] } as const);
+export function provenMarksOf(
+  { markets, declared }: ResponseOf<typeof marksProofRoute>,
+  { root, nowMs }: { readonly root: StateRoot; readonly nowMs: number },
+): ProvenMarks | undefined {
+  if (!isFixed(markets, inMarkets(MARKET_FIELDS.markets), fromHex(root))) return undefined;
+  const rows = rowsOf(markets, { ...MARKET, minute: [64, t.u32], mean: [68, t.u32] } as const);
+  if (declared === undefined ? rows.some(({ clearing }) => clearing !== 0) : !areDeclared(declared, MARKS_TABLES, fromHex(root)))
+    return undefined;
+  const rates = entriesOf(declared?.contracts, { ...ENTRY, initialPpm: [48, t.u32] } as const);
+  const marks = entriesOf(declared?.marks, { ...ENTRY, mark: [16, t.u32], fundingSum: [20, t.u128] } as const);
+  const series = entriesOf(declared?.series, { ...SERIES, mark: [32, t.u32] } as const);
+  const prices = rows.flatMap(({ slot: market, clearing, minute, mean }): [number, ProvenPrice][] => {
+    const price = clearing === 0 ? mean : ((marks.get(market) ?? series.get(market))?.mark ?? 0);
+    // A last price says less as it ages, and an option's spread is wide compared with its own price.
+    const idleMinutes = Math.max(0, Math.floor(nowMs / MINUTE_MS) - minute - 1);
+    const scale = clearing === 0 ? mean * Math.sqrt(1 + idleMinutes) : marks.get(series.get(market)?.perpetual)?.mark || price;
+    return price === 0 ? [] : [[market, { price, spread: Math.ceil((scale * SPREAD_PPM) / 1_000_000) }]];
+  });
   return {
     perpetuals: new Map([...marks].map(([market, row]) => [market, { ...row, initialPpm: rates.get(market)?.initialPpm ?? 0 }])),
-    series: entriesOf(proof.series, { ...ENTRY, mark: [32, t.u32] } as const),
+    prices: new Map(prices),
+    spots: rows.filter(({ clearing }) => clearing === 0),
   };
 }
 

@@ -6,12 +6,14 @@ import "./codecs.ts";
 import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { isLongKind } from "../types/modules/long_operation.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
+import { createChainKnowledge } from "./chain_knowledge.ts";
 import type { Answer } from "./http.ts";
-import { createLightClient } from "./light_client.ts";
+import { createNodeLightClient } from "./light_client.ts";
 import { canJoin, createJoiner, type Joined, type Part, statusOfPart } from "./links/joining.ts";
 import { canShareCiphertext, createSealedJoiner, hasOrder, type SealedCall } from "./links/sealed_joining.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
-import { bestPriceFor, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
+import { bestPriceFor, nearProven, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
+import { type MarksRead, readMarks, sharedRead } from "./marks.ts";
 import { SPAN_MAX } from "./nonces.ts";
 import { type BestPrices, bestPricesIn, createPretradeReader } from "./pretrade.ts";
 import { createSendQueue } from "./send_queue.ts";
@@ -28,8 +30,9 @@ import {
 import { isCancelling } from "./sender_state.ts";
 import type { TradeProof } from "./trader_proof.ts";
 
-/** emptyBook: the other side of the book is empty. */
-export type TradeFlaw = SendError | "emptyBook";
+/** emptyBook: the other side of the book is empty, and the market has no proven price. unprovenPrice: the node has not proven the markets'
+ *  prices (CL61). */
+export type TradeFlaw = SendError | "emptyBook" | "unprovenPrice";
 export type TradeResult = Exclude<SendResult<TradeFlaw>, Executed> | ReportedTrade;
 
 type Executed = Extract<SendResult, { readonly type: "executed" }>;
@@ -66,12 +69,15 @@ export interface Trader {
   /** Sends all operations in one transaction; linked ones succeed or fail together. Calls may overlap, and are then executed in any
    *  order. */
   send(operations: readonly Operation[], options?: SendOptions): Promise<TradeResult>;
-  /** A market order: trades at once, up to `slippagePpm` millionths beyond the best price. The default is 10,000, which is 1 %. */
+  /** A market order: trades at once, up to `slippagePpm` millionths beyond the best price. The default is 10,000, which is 1 %. The
+   *  best price counts only as far as it is near a proven one (CL61). */
   take(
     order: Omit<NewOrder, "price" | "mode" | "tillMs"> & { readonly slippagePpm?: number | undefined },
     options?: SendOptions,
   ): Promise<TradeResult>;
 }
+
+const MARKS_PAUSE_MS = 250;
 
 /** What a node responds if it is asked for the book of a market that it does not have. */
 const NO_MARKET: Answer<never> = {
@@ -89,9 +95,10 @@ const NO_MARKET: Answer<never> = {
 /** Creates a low-level trader, which signs, sends and follows the market operations of one account. */
 export function createTrader(options: TraderOptions): Trader {
   const { rpc, deadlineMs = SEND_DEADLINE_MS } = options;
-  const light = createLightClient(options);
+  const light = createNodeLightClient(options, createChainKnowledge());
   const sender = createSender(options, light);
   const readPretrade = createPretradeReader();
+  const provenMarks = sharedRead(() => awaitMarks(() => readMarks(rpc.call, light), deadlineMs));
   const inTurn = createSendQueue<Sent>({ deadlineMs, inFlightMax: SPAN_MAX, tooOld: () => unsent("waitedTooLong") });
   const joinOpen = createJoiner((operations) => sendInTurn(operations, { isSealed: false }));
   const joinSealed = createSealedJoiner<SealedOrders, Sent>((calls, { gasMax }) => {
@@ -148,13 +155,22 @@ export function createTrader(options: TraderOptions): Trader {
   return {
     send,
     async take({ slippagePpm = SLIPPAGE_PPM, ...order }, how) {
-      const book = await bestPricesOf(order.market, how);
+      const [book, marks] = await Promise.all([bestPricesOf(order.market, how), provenMarks()]);
       if (!book.ok) return unanswered(book.failure);
-      const best = bestPriceFor(order.side, book.value);
+      if (!marks.ok) return "failure" in marks ? unanswered(marks.failure) : unsent("unprovenPrice");
+      const best = nearProven(order.side, bestPriceFor(order.side, book.value), marks.value.prices.get(order.market));
       if (best === undefined) return unsent("emptyBook");
       return send([placeOrder({ ...order, mode: "immediateOrCancel", price: priceBeyond(order.side, best, slippagePpm) })], how);
     },
   };
+}
+
+/** A node that has just started has no certified state for a few blocks. */
+async function awaitMarks(read: () => Promise<MarksRead>, deadlineMs: number): Promise<MarksRead> {
+  for (const endMs = performance.now() + deadlineMs; ; await new Promise((resolve) => setTimeout(resolve, MARKS_PAUSE_MS))) {
+    const marks = await read();
+    if (marks.ok || !["behind", "notCertified"].includes(marks.reason) || performance.now() >= endMs) return marks;
+  }
 }
 
 /** True for an order that may trade at once, which others could front-run. */

@@ -7,7 +7,7 @@ import { HUB } from "../../types/shards/limits.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { findTradedAsset, formatGrains, formatPrice, formatSize, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
 import { cancelAllOrders, cancelOrder, openSubaccount, placeOrder, setOrderLimit, withdraw } from "../market_operations.ts";
-import { type OrderPreview, previewOrder } from "../market_preview.ts";
+import { type OrderPreview, type ProvenPrice, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
 import type { ModuleOperation, OperationOptions, ProvableReceipt, TransactionOptions, WaitOptions } from "../modules/interface.ts";
@@ -31,6 +31,7 @@ import {
 import { depositOf, type Funding, notSent, planFunding, requireFunds, unitsOf } from "./funding.ts";
 import { followOutcome, outcomeOf, type UnindexedOrder } from "./outcome.ts";
 import { PendingOrders } from "./pending_orders.ts";
+import { marksFor, provenPrice } from "./proven_marks.ts";
 import { requireShard } from "./proven_shard.ts";
 import { awaitTransfers } from "./retry.ts";
 import type { OrderView } from "./views.ts";
@@ -98,7 +99,7 @@ export async function preview(context: MarketsContext, terms: OrderTerms & { rea
   const market = await context.market(terms.market);
   requireSpot(market, terms.side);
   const book = await context.client.read((rpc) => rpc.book({ market: market.market, depth: PREVIEW_DEPTH }));
-  return previewIn(market, { ...terms, held, book });
+  return previewIn(market, { ...terms, held, book, proven: await provenPrice(context.client, market, terms) });
 }
 
 /** X16: `replaced` is the open order with the same id, in ticks and lots. The transaction cancels it first. */
@@ -176,12 +177,13 @@ async function planOrder(context: MarketsContext, planning: Planning): Promise<P
   const pending = pendingOrders.get(context) ?? new PendingOrders();
   pendingOrders.set(context, pending);
   const how = { isOpen: !sealed, needsMoney: mayDeposit, share: isFirst ? shareWithTurn(request) : undefined };
+  const marks = price === undefined ? await marksFor(context.client, request) : undefined;
   const planned = await pending.withState(
     () => context.readForOrder(request, how),
     (state, unseenIn): PlannedOrder | { readonly opening: Promise<void> } => {
       const { market, owner, book, subaccount: held } = state;
       requireSpot(market, side);
-      const terms = previewIn(market, { side, size, price, slippage, held, book });
+      const terms = previewIn(market, { side, size, price, slippage, held, book, proven: marks?.prices.get(market.market) });
       const grains = Math.max(0, terms.reserve.grains - (replaced === undefined ? 0 : reserveOf(market, { ...replaced, side })));
       const means = mayDeposit === false ? "none" : owner.owner === context.account ? "deposit" : "transfers";
       const { opening, ...unseen } = unseenIn(owner.number);
@@ -345,9 +347,14 @@ function requireSpot(market: MarketInfo, side: Side): void {
 
 function previewIn(
   market: MarketInfo,
-  given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: Pretrade["subaccount"]; readonly book: BestPrices },
+  given: Omit<OrderTerms, "market"> & {
+    readonly side: Side;
+    readonly held: Pretrade["subaccount"];
+    readonly book: BestPrices;
+    readonly proven: ProvenPrice | undefined;
+  },
 ): OrderPreview {
-  const { side, size, price, slippage, held, book } = given;
+  const { side, size, price, slippage, held, book, proven } = given;
   return asInput(() =>
     previewOrder(market, {
       side,
@@ -355,6 +362,7 @@ function previewIn(
       price: price === undefined ? undefined : decimalOf(price, "price"),
       slippagePpm: slippage === undefined ? undefined : parsePercent(slippage, "the slippage"),
       book,
+      proven,
       // SH1: fee levels count for each shard, and nodes report only the hub's volumes.
       holding: (book.shard ?? HUB) === HUB ? holdingIn(held, market.quote) : undefined,
     }),

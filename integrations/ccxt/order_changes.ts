@@ -2,7 +2,7 @@
 
 import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../client/catalog.ts";
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
-import { provenLimit } from "../../client/markets/proven_marks.ts";
+import { provenPrice } from "../../client/markets/proven_marks.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import { atTurnEnd } from "../../client/submissions.ts";
 import { InputError } from "../../client/units.ts";
@@ -330,9 +330,9 @@ async function prepareOrder(connection: Connection, placing: Placing): Promise<P
     connection.markets.bestPrices(market.market),
     isReduceOnly ? requirePosition(connection, placing) : undefined,
   ]);
-  const asked = { side, size, price, slippagePpm, book };
+  const asked = { side, size, price, slippagePpm, book, proven: await provenPrice(connection.client, market, { price }) };
   const { ticks, lots } = previewOrder(termsFor(market, { reduceOnly: isReduceOnly }), asked);
-  return { ...commonTermsOf(placing), price: await provenLimit(connection.client, market, { ...asked, ticks }), size: lots };
+  return { ...commonTermsOf(placing), price: ticks, size: lots };
 }
 
 /** The chain would answer "freeTooLow". */

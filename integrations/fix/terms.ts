@@ -36,22 +36,23 @@ export async function prepare(venue: Venue, order: Order, request: Request): Pro
   if (terms.mode === "fillOrKill" && market.isContract) throw unsupported("A perpetual has no FillOrKill. Use ImmediateOrCancel.");
   if (market.isContract === undefined && fields.Currency !== undefined && fields.Currency === market.quote.symbol)
     throw unsupported(`OrderQty counts in ${market.base.symbol}. Leave Currency out.`);
-  const [subaccount, book] = await Promise.all([
+  const [subaccount, book, proven] = await Promise.all([
     subaccountOf(venue, { account: fields.Account, market, old }),
     price === undefined ? venue.bestPrices(market.market) : undefined,
+    price === undefined ? venue.provenPrice(market) : undefined,
   ]);
-  if (book?.[terms.side === "buy" ? "asks" : "bids"].length === 0) throw notSent("other", "The book is empty on the other side.");
+  if (proven === undefined && book?.[terms.side === "buy" ? "asks" : "bids"].length === 0)
+    throw notSent("other", "The book is empty on the other side.");
   const lots = asInput(() => parseSize(market, size));
   const { filledLots } = order;
   // FX16: OrderQty includes what is filled, so the missing lots could trade twice.
   if (order.mayLackFills) throw notSent("historyGap", "The order's filled size is not known. Cancel it, and place a new one.");
   if (lots <= filledLots) throw notSent("other", `OrderQty must exceed what is filled, ${formatSize(market, filledLots)}.`);
-  const rest = { side: terms.side, size: formatSize(market, lots - filledLots), price, book };
+  const rest = { side: terms.side, size: formatSize(market, lots - filledLots), price, book, proven };
   const { ticks } = asInput(() => previewOrder(termsFor(market, { reduceOnly: terms.isReduceOnly }), rest));
-  const limit = price === undefined ? await venue.provenLimit(market, { ...rest, ticks }) : ticks;
   const { base, quote, lot, tickValue } = market;
   request.data.units = { base, quote, lot, tickValue };
-  return { ...terms, market: market.market, subaccount, price: limit, size: lots };
+  return { ...terms, market: market.market, subaccount, price: ticks, size: lots };
 }
 
 function readTerms({ data: { fields }, sentMs }: Request) {

@@ -5,7 +5,7 @@ import { envelopeOf } from "../../client/follow.ts";
 import type { BookAnswer } from "../../client/market_answers.ts";
 import { listedLate, MarketsContext, orUndefined } from "../../client/markets/context.ts";
 import { featuresOf } from "../../client/markets/features.ts";
-import { provenLimit } from "../../client/markets/proven_marks.ts";
+import { provenPrice } from "../../client/markets/proven_marks.ts";
 import type { Client } from "../../client/modules/client.ts";
 import { orThrow } from "../../client/modules/errors.ts";
 import { moduleVersion } from "../../client/modules/versions.ts";
@@ -36,8 +36,8 @@ export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
   rules(): Promise<Rules>;
   /** CL47: for an encrypted order it fails if only a second read of the catalog finds the market. */
   market(name: string | number, how?: { readonly isSealed: boolean }): Promise<MarketInfo>;
-  /** CL61: the limit to sign. */
-  provenLimit(market: MarketInfo, order: Parameters<typeof provenLimit>[2]): Promise<number>;
+  /** CL61: for a market order. */
+  provenPrice(market: MarketInfo): ReturnType<typeof provenPrice>;
   /** CL47: no request names the market. */
   bestPrices(market: number): Promise<Pick<BookAnswer, "bids" | "asks" | "mark">>;
   /** X10: undefined unless the signer is an agent now. */
@@ -109,7 +109,7 @@ export async function connectVenue(client: Client): Promise<Venue> {
       if (listed?.some(({ market, symbol }) => market === found.market && symbol === found.symbol) === false) throw listedLate(found);
       return found;
     },
-    provenLimit: (market, order) => provenLimit(client, market, order),
+    provenPrice: (market) => provenPrice(client, market, {}),
     bestPrices: (market) => context.bestPrices(market),
     async marginVersion() {
       const { height, modules } = await client.read((rpc) => rpc.call(modulesRoute, {}));

@@ -42,6 +42,11 @@ export interface PublicOrder extends Terms {
   readonly code: number | undefined;
 }
 
+/** The terms of a trigger, as a block has first had them. */
+export interface PublicTrigger extends Pick<PublicOrder, "height" | "market" | "side" | "price" | "lots"> {
+  readonly limit: number;
+}
+
 export class AccountRecord {
   readonly name: string;
   readonly owner: AccountId;
@@ -49,6 +54,8 @@ export class AccountRecord {
   readonly keys: readonly string[];
   readonly orders = new Map<number, OrderRecord>();
   readonly publicOrders: PublicOrder[] = [];
+  /** By their terms. */
+  readonly publicTriggers = new Map<string, PublicTrigger>();
   /** By the id under which an order trades. */
   readonly numbers = new Map<number, number>();
   /** By height. */
@@ -189,6 +196,11 @@ export class ChainRecord {
   #noteState(account: AccountRecord, orders: readonly OpenOrder[], health: Output<"health"> | undefined): void {
     const { positions = [], triggers = [] } = health ?? {};
     account.positionLots[this.height] = positions.reduce((lots, { size }) => lots + size, 0);
+    for (const { market, side, triggerPrice, limit, size: lots } of triggers) {
+      const terms = { market, side, lots, price: triggerPrice * tickOf(market), limit: limit * tickOf(market) };
+      const key = Object.values(terms).join();
+      if (!account.publicTriggers.has(key)) account.publicTriggers.set(key, { ...terms, height: this.height });
+    }
     const waiting = triggers.map(({ market, triggerPrice, size, pendingSize = 0 }): [number | undefined, OpenState] => {
       const price = triggerPrice * tickOf(market);
       return [numberOfPrice(price), { price, lots: size, coveredLots: size - pendingSize }];

@@ -40,6 +40,8 @@ type Ended = Call & Required<Pick<Call, "told">>;
 
 /** A call that has had a healthy node for this long has a result. */
 const DECIDED_MS = 15_000;
+/** The default limit of a trigger. CL61 keeps that of a market order nearer. */
+const OPEN_LIMIT_SHARE = 0.05;
 
 export function* findingsOf(bot: Bot, { healedMs }: { readonly healedMs: number }): Generator<Finding> {
   for (const call of bot.calls) {
@@ -77,15 +79,27 @@ export function* checkResending({ publicOrders }: AccountRecord, asked: readonly
   }
 }
 
-/** CT11: every order that was signed has the market, the side, the price and the size of a call. */
-export function* checkMeaning({ publicOrders }: AccountRecord, meant: readonly Order[]): Generator<Finding> {
-  for (const { market, side, price, lots, height } of publicOrders) {
+/** CT11: every order and trigger has the market, the side, the price and the size of a call. A limit that the call has left open is near
+ *  the true best price, or near the trigger price. */
+export function* checkMeaning({ publicOrders, publicTriggers }: AccountRecord, meant: readonly Order[]): Generator<Finding> {
+  for (const signed of [...publicOrders, ...publicTriggers.values()]) {
+    const { market, side, price, lots, height } = signed;
+    const limit = "limit" in signed ? signed.limit : undefined;
+    const isNear = (given: number, to: number): boolean => (side === "buy" ? given - to : to - given) <= to * OPEN_LIMIT_SHARE + 1;
+    const hasPrice = (each: Order): boolean =>
+      each.kind === "market" ? isNear(price, each.price) : each.price === price && isNear(limit ?? price, price);
     const isMeant = meant.some(
-      (each) => (each.isEther ? 2 : 1) === market && each.side === side && each.price === price && each.lots === lots,
+      (each) =>
+        (each.isEther ? 2 : 1) === market &&
+        each.side === side &&
+        each.lots === lots &&
+        isTrigger(each) === (limit !== undefined) &&
+        hasPrice(each),
     );
+    const what = limit === undefined ? "an order" : `a trigger with the limit ${limit}`;
     yield {
       check: "signedAsMeant",
-      error: !isMeant && `block ${height} has an order to ${side} ${lots} at ${price} in market ${market}, which nobody meant`,
+      error: !isMeant && `block ${height} has ${what} to ${side} ${lots} at ${price} in market ${market}, which nobody meant`,
     };
   }
 }

@@ -42,6 +42,8 @@ export interface Order extends Terms {
   readonly exits: readonly Order[];
   /** It is placed in the same call, and is not linked. */
   readonly stop?: Order;
+  /** Of a market order: the best price that a page is shown, if that is false. */
+  readonly shownPrice?: number | undefined;
   /** It is for ETH, which is the second market of the twins, or an isolated contract. */
   readonly isEther?: boolean;
   /** It shares a ciphertext with the orders of the same moment, and its caller's callbacks do this. */

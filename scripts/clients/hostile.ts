@@ -13,15 +13,16 @@ import { type SealedEnvelope, sealedEnvelopeCodec } from "../../types/sealing/en
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { describeTold } from "./bot.ts";
 import { checkMeaning, checkResending, type Finding } from "./checks.ts";
-import type { FrontEnd, Told } from "./front_end.ts";
+import type { FrontEnd, Order, OrderKind, Told } from "./front_end.ts";
 import type { Opener, Openers } from "./front_ends/index.ts";
 import { type Change, Liar, rewritten, rewrittenFrame } from "./lies.ts";
+import { SPREAD_STEPS } from "./market.ts";
 import { partsOf } from "./node_view.ts";
 import type { FrontEndName, Plan } from "./plan.ts";
 import { kill, newProgram, type Program, programs, sleep } from "./runtime/clock.ts";
 import { type Exchange, type Message, type Sent, urlOf } from "./runtime/wire.ts";
-import { TERM_LIES, withFalseLots } from "./term_lies.ts";
-import { newOrder, openMarkets, openPair, PAUSE_MS, type Twin } from "./twins.ts";
+import { TERM_LIES, type TermLie, withFalseLots } from "./term_lies.ts";
+import { hasStops, newOrder, newStop, openMarkets, openPair, PAUSE_MS, type Twin } from "./twins.ts";
 import { keysOf, type World } from "./world.ts";
 
 /** What the node knows of one account's calls. */
@@ -141,23 +142,39 @@ async function playRound(stage: Stage, round: Round): Promise<readonly Finding[]
   return playing.flatMap(({ twin }, at) => checkOutcome(round, twin, told[at]));
 }
 
-/** CT11: the node repeats one lie to all front ends, which start anew. The SDK and CCXT change an order of which it shows other terms. */
+/** CT11: the node repeats one lie to all front ends. The SDK and CCXT change an order of which it shows other terms. */
 async function playFalseTerms(stage: Stage): Promise<void> {
   const { world } = stage;
-  for (const { title, change, isForAmending } of TERM_LIES) {
+  // These give each spot market a last price, and each account a position and a stop.
+  const truth: TermLie = { title: "true terms", kinds: ["market", "stop"], change: () => undefined };
+  for (const { title, change, kinds, isForAmending, isForStarting, worsening } of [truth, ...TERM_LIES]) {
     world.log(`fault begins: ${title}`);
     world.respond = async (_, { url, serve }) => rewritten(url, await serve(), change);
-    for (const gateway of isForAmending ? [] : world.gateways) gateway.restart();
-    const play = (attack: Attack) => (isForAmending ? amendFirst(attack) : restart(stage, attack).then(() => place(stage, attack)));
-    await Promise.all(
-      stage.attacks.filter(({ name }) => !isForAmending || name === "sdk" || name === "ccxt").map((attack) => inTime(play(attack))),
-    );
+    for (const gateway of isForStarting ? world.gateways : []) gateway.restart();
+    const playing = stage.attacks.filter(({ name }) => !isForAmending || name === "sdk" || name === "ccxt");
+    for (const [at, kind] of kinds.entries()) {
+      async function play(attack: Attack): Promise<Told> {
+        if (isForStarting && at === 0) await restart(stage, attack);
+        return isForAmending ? amendFirst(attack, kind) : place(stage, attack, orderOf(attack.twin, kind, worsening));
+      }
+      const able = playing.filter(({ twin }) => kind !== "stop" || (!world.plan.isSpot && hasStops(twin.frontEnd)));
+      await Promise.all(able.map((attack) => inTime(play(attack))));
+    }
+    if (change === truth.change) await sleep(PAUSE_MS);
   }
 }
 
-function amendFirst({ twin: { program, frontEnd, orders, asked } }: Attack): Promise<Told> {
-  const [first] = orders;
-  assert(first !== undefined, "the first round has placed an order");
+/** Market orders differ in their sizes, since they may have one limit (CT9). */
+function orderOf(twin: Twin, kind: TermLie["kinds"][number], worsening = 1): Order {
+  if (kind !== "market") return kind === "stop" ? newStop(twin, { lots: 1 }) : newOrder(twin, kind, -2);
+  const lots = 2 + twin.orders.filter((each) => each.kind === kind).length;
+  const order = newOrder(twin, kind, SPREAD_STEPS, { isExact: true, lots });
+  return { ...order, shownPrice: order.side === "buy" ? order.price * worsening : order.price / worsening };
+}
+
+function amendFirst({ twin: { program, frontEnd, orders, asked } }: Attack, kind: OrderKind): Promise<Told> {
+  const first = orders.find((each) => each.kind === kind);
+  assert(first !== undefined, "an earlier round has placed such an order");
   const terms = { price: first.price, lots: first.lots + orders.length };
   orders.push({ ...first, ...terms });
   asked.push(terms);
@@ -221,10 +238,9 @@ function explain({ trace }: World, error: string): readonly string[] {
   return trace.filter((line) => wanted.test(line)).slice(0, EXPLANATION_LINES_MAX);
 }
 
-async function place({ world, idle }: Stage, attack: Attack): Promise<Told> {
+async function place({ world, idle }: Stage, attack: Attack, order = newOrder(attack.twin, "limit", -2)): Promise<Told> {
   const { twin } = attack;
   idle.delete(attack);
-  const order = newOrder(twin, "limit", -2);
   const told = await programs.run(twin.program, () => twin.frontEnd.place(order));
   world.log(`${twin.record.name} order ${order.number}: place says ${describeTold(told)}`);
   idle.add(attack);

@@ -48,7 +48,7 @@ const UNFUNDED_LOTS = 20_000;
 const MAKER_LOTS = 500;
 const LINE_LENGTH_MAX = 160;
 
-const hasStops = ({ kinds }: FrontEnd): boolean => kinds.includes("stop");
+export const hasStops = ({ kinds }: FrontEnd): boolean => kinds.includes("stop");
 
 const FIRST_ROUNDS: readonly Round[] = [
   // An amendment shows which open order it changes, so that one is the same for both.
@@ -166,7 +166,8 @@ export function newOrder(
   return order;
 }
 
-const newStop = (twin: Parameters<typeof newOrder>[0]): Order => newOrder(twin, "stop", -12, { side: twin.isSecond ? "buy" : "sell" });
+export const newStop = (twin: Parameters<typeof newOrder>[0], more: Partial<Order> = {}): Order =>
+  newOrder(twin, "stop", -12, { side: twin.isSecond ? "buy" : "sell", ...more });
 
 function amendFirst({ frontEnd, isSecond, orders: [first], asked }: Twin): Promise<Told> {
   assert(first !== undefined && frontEnd.amend !== undefined, "the first round has placed an order");

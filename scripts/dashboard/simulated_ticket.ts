@@ -92,8 +92,8 @@ function screenReaderOf({ options: { url, chainId, account }, subaccount, isSpot
 }
 
 /** The page has the book from its subscription, which shows the node its market. */
-function withBook(screen: Screen, { side, price, lots: size }: Order): Screen {
-  const levels = [{ price: price / Number(screen.market.tickSize), size }];
+function withBook(screen: Screen, { side, price, shownPrice = price, lots: size }: Order): Screen {
+  const levels = [{ price: Math.round(shownPrice) / Number(screen.market.tickSize), size }];
   const sides = side === "buy" ? { bids: [], asks: levels } : { bids: levels, asks: [] };
   return { ...screen, book: sides as unknown as Screen["book"] };
 }

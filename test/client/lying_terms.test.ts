@@ -1,58 +1,15 @@
 /** CL60: what a node can make a client sign that knows its chain id. The node is real, and a proxy changes its responses. */
 
-import t, { type Test } from "tap";
-import { options } from "../../client/index.ts";
-import { provenLimit } from "../../client/markets/proven_marks.ts";
+import t from "tap";
 import { requireShard } from "../../client/markets/proven_shard.ts";
 import { connectVenue } from "../../integrations/orders/venue.ts";
-import { margin as marginApi } from "../../modules/margin/api.ts";
 import { placedOfOrder } from "../../modules/margin/client/order_terms.ts";
 import { performWith } from "../../modules/margin/panel/signing.ts";
-import { BTC, REPORTERS, SPOT } from "../../modules/margin/test/margin_fixture.ts";
-import { FAR_MS, listOp, optionsOp } from "../../modules/options/test/options_fixture.ts";
-import { encodeSurfaces, SURFACE_POINTS } from "../../modules/options/wire/series.ts";
-import { sealstone } from "../../scripts/entries/ccxt.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
-import { FAST, openVenue } from "../integrations/ccxt/local_venue.ts";
-
-const OPEN = { ...FAST, sealed: false };
-const TRADER = 1;
-
-async function openLab(t: Test) {
-  const venue = openVenue(t, { certifies: true, revision: LATEST_REVISION, version: marginApi.version });
-  venue.fixture.must(["venue", listOp()]);
-  const honest = venue.clientOf(TRADER);
-  await honest.markets.deposit({ asset: "ETH", amount: "50", ...OPEN });
-  await honest.margin.deposit({ amount: "1000", ...OPEN });
-  /** `lies` changes the body of each path that matches its key. It may return another response. */
-  function behind(lies, more = {}) {
-    const paths = [];
-    async function fetch(url, init) {
-      const { pathname } = new URL(url);
-      paths.push(init.method === "POST" ? "POST" : pathname);
-      const response = await venue.fetch(url, init);
-      const [, lie] = Object.entries(lies).find(([path]) => new RegExp(`${path}$`).test(pathname)) ?? [];
-      if (lie === undefined || !response.ok) return response;
-      const json = await response.json();
-      const other = lie(json);
-      return other instanceof Response
-        ? other
-        : Response.json(json, { headers: [...response.headers].filter(([name]) => /^seal/.test(name)) });
-    }
-    const { chainId } = venue.fixture.ledger;
-    return {
-      bot: () => new sealstone({ ...venue.configOf(TRADER), options: { ...FAST, chainId, client: { fetch } } }),
-      client: venue.clientOf(TRADER, { chainId, fetch, deadlineMs: 300, ...more }).use(options),
-      paths,
-    };
-  }
-  return { ...venue, honest, behind };
-}
+import { OPEN, openLab, openThinBook, SELL } from "./lying_lab.ts";
 
 const perpetualIn = ({ markets }) => markets.find(({ contract }) => contract?.feed === "BTC/USD");
 const spotIn = ({ markets }) => markets.find(({ clearing }) => clearing === undefined);
 const optionIn = ({ markets }) => markets.find(({ series }) => series?.kind === "call");
-const SELL = { market: "ETH/USD", size: "1", price: "105", ...OPEN };
 
 t.test("CL60: a false symbol, decimal, tick, lot or contract is refused before anything is signed", async (t) => {
   const { honest, behind } = await openLab(t);
@@ -157,78 +114,6 @@ t.test("CL47: an encrypted order is not sent if only a second list of the market
     const { client } = behind({ "/v1/markets": hide, "/v1/pretrade": (state) => Object.assign(state, { lastMarket: 2 }) });
     await t.rejects(call(client), /may know the market of this order/, name);
   }
-});
-
-/** Another account bids for one BTC at the mark, and for many far below it. */
-async function openThinBook(t: Test) {
-  const lab = await openLab(t);
-  const { margin } = lab.clientOf(2);
-  await margin.deposit({ amount: "100000", ...OPEN });
-  await margin.buy({ market: "BTC-PERP", size: "1", price: "100", ...OPEN });
-  await margin.buy({ market: "BTC-PERP", size: "1000", price: "91", ...OPEN });
-  return lab;
-}
-
-const bidAt = (price) => ({
-  "/book": ({ bids }) => bids.map((level) => Object.assign(level, { price })),
-  "/pretrade": ({ prices }) => prices.map((each) => each.bid && Object.assign(each, { bid: price })),
-});
-
-t.test("CL61: a false best price chooses neither the size nor the limit of a market order", async (t) => {
-  const { behind } = await openThinBook(t);
-  const sale = { market: "BTC-PERP", ...OPEN };
-  const { client, bot, paths } = behind(bidAt(9_000));
-  await t.rejects(client.margin.sell({ ...sale, value: "500" }), { reason: "farFromMark" });
-  await t.rejects(bot().createOrder("BTC/USD:USD", "market", "sell", 5), /far from the proven mark/);
-  t.notOk(paths.includes("POST"));
-  t.match(await client.margin.preview({ market: "BTC-PERP", side: "sell", value: "500" }), { size: "5.00" });
-  t.match(
-    await behind(bidAt(9_100))
-      .client.margin.sell({ ...sale, size: "5", slippage: "7%" })
-      .catch((error) => error),
-    { reason: "farFromMark" },
-  );
-  t.match(await behind(bidAt(9_200)).client.margin.sell({ ...sale, size: "5", slippage: "7%" }), { filled: "1.00" }, "the limit is 91.14");
-  t.match(await behind({}).client.margin.sell({ ...sale, value: "500", slippage: "8%" }), { filled: "5.00", averagePrice: "91.00" });
-  const forged = (proof) => Object.assign(proof.marks, { records: `${proof.marks.records.slice(0, -2)}01` });
-  await t.rejects(behind({ "/v1/marks/proof": forged }).client.margin.sell({ ...sale, size: "1" }), { reason: "wrongRoot" });
-});
-
-t.test("CL61: an option's limit stays near its own mark, by a share of the perpetual's", async (t) => {
-  const { behind, fixture } = await openLab(t);
-  const { client } = behind({});
-  const { markets } = await client.read((rpc) => rpc.catalog());
-  const option = markets.find(({ series }) => series?.kind === "call");
-  const order = { side: "buy", ticks: 9_000, book: { bids: [], asks: [{ price: 1 }] } };
-  await t.rejects(provenLimit(client, option, order), { reason: "noMark" });
-  const surfaces = encodeSurfaces([
-    { feed: BTC - SPOT, expiryMs: FAR_MS, forward: 10_000, volatilities: SURFACE_POINTS.map(() => 600_000) },
-  ]);
-  fixture.run(REPORTERS.map((reporter) => [reporter, optionsOp("report", { timeMs: fixture.timeMs + 1, surfaces })]));
-  fixture.second();
-  const later = behind({}).client;
-  const { mark } = (await later.options.module.series.get({ market: option.market })).value;
-  t.ok(mark > 0);
-  t.equal(await provenLimit(later, option, order), Math.ceil((mark + 200) * 1.01));
-});
-
-t.test("CL61: false equity, positions or rates make no share and no leverage larger", async (t) => {
-  const { honest, behind, clientOf, fixture } = await openThinBook(t);
-  await honest.margin.sell({ market: "BTC-PERP", size: "1", price: "100", ...OPEN });
-  await clientOf(2).margin.buy({ market: "BTC-PERP", size: "1000", price: "100", ...OPEN });
-  for (let second = 0; second < 3; second++) fixture.second({ [BTC]: 10_000 });
-  const { client } = behind({
-    health: ({ output }) => Object.assign(output, { equity: output.equity * 5, value: 0, initial: 0, positions: [] }),
-    "/contracts": ({ output }) => output.contracts.map((each) => Object.assign(each, { currentInitialPpm: 10_000, mark: 5_000 })),
-  });
-  for (const sizing of [{ size: "25%" }, { size: "100%", leverage: "2" }]) {
-    const asked = { market: "BTC-PERP", side: "sell", ...sizing };
-    const { size } = await honest.margin.preview(asked);
-    t.equal((await behind({}).client.margin.preview(asked)).size, size, "an honest node's size stays");
-    const lied = Number((await client.margin.preview(asked)).size);
-    t.ok(lied >= Number(size) && lied < Number(size) * 1.01, `${lied} is ${size} but for the fee`);
-  }
-  await t.rejects(client.margin.sell({ market: "BTC-PERP", size: "30", leverage: "2", ...OPEN }), /largest order to sell is 18.99/);
 });
 
 t.test("CL60: CCXT's edit keeps the true terms of an order or a trigger that it has not placed", async (t) => {

@@ -53,10 +53,17 @@ export const termsProofRoute = defineRoute({
 export const marksProofRoute = defineRoute({
   method: "GET",
   path: "/v1/marks/proof",
-  summary: "The proof of the marks of all perpetuals, futures and options",
+  summary: "The proof of the marks of all contracts, and of the last prices of all spot markets",
   parameters: { fast },
   response: t
-    .object({ header: encodedHeader, certificate: encodedCertificate, marks: table, contracts: table, series: table })
+    .object({
+      header: encodedHeader,
+      certificate: encodedCertificate,
+      markets: table,
+      declared: t
+        .optional(t.object({ marks: table, contracts: table, series: table }))
+        .describe("left out: the chain has had no upgrade plan"),
+    })
     .named("MarksProof"),
-  errors: { notFound: "the chain has no markets", notCertified: "no certified state has declared modules yet" },
+  errors: { notFound: "the chain has no markets", notCertified: "no certified state has markets yet" },
 });

@@ -27,6 +27,7 @@ import { type Governed, govern } from "../../venue/client/govern.ts";
 import type { lending as api } from "../api.ts";
 import * as bounds from "../wire/terms.ts";
 import { type AssetName, LendingContext } from "./context.ts";
+import { provenShares } from "./proven_shares.ts";
 import * as views from "./views.ts";
 
 /** `asset` is needed if the chain has several pools. */
@@ -135,7 +136,8 @@ async function redeem(context: LendingContext, request: LendingRequest): Promise
   const { amount, asset: name, ...how } = request;
   const quote = await context.pool(name);
   const money = (grains: number): string => `${formatGrains(quote, grains)} ${quote.symbol}`;
-  const held = await context.lender({ owner: ownAccount(context, undefined).owner, asset: quote.asset });
+  const lender = { owner: ownAccount(context, undefined).owner, asset: quote.asset };
+  const held = await (context.client.provesTerms ? provenShares(context.client, lender) : context.lender(lender));
   const asked = amount === "all" ? held.value : grainsOf(quote, amount, "amount");
   if (held.shares === 0n || asked > held.value) throw inputError(`Your shares of this pool are worth ${money(held.value)}.`);
   // X113: a small remainder leaves too.

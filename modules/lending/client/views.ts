@@ -122,7 +122,7 @@ export function lenderViewOf(catalog: Catalog, asset: number, { value, redemptio
 }
 
 /** The shares that are worth at least so many scaled base units, or all that the lender has. */
-export function sharesFor({ shares, value }: Output<"lender">, grains: number): bigint {
+export function sharesFor({ shares, value }: Pick<Output<"lender">, "shares" | "value">, grains: number): bigint {
   return grains >= value ? shares : (BigInt(grains) * shares + BigInt(value - 1)) / BigInt(value);
 }
 

@@ -16,7 +16,7 @@ import { fieldsOf, Status, useActivity } from "../../markets/panel/activity.tsx"
 import { AccountTitle, SeedForm } from "../../markets/panel/login.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
 import { lending } from "../api.ts";
-import { loanViewOf, type Output, sharesFor } from "../client/views.ts";
+import { loanViewOf, type Output } from "../client/views.ts";
 import type { LendingAct, LendingTask } from "./signing.ts";
 
 interface OwnProps {
@@ -88,7 +88,7 @@ function Forms({ quote, spots, lender, subaccount, send }: FormsProps) {
   const { asset, symbol } = quote;
   const redeem = (amount: string): LendingAct => {
     if (!lender || lender.shares === 0n) throw new InputError("you have no shares of this pool");
-    return { name: "redeem", fields: { asset, shares: sharesFor(lender, parseGrains(quote, amount)) } };
+    return { name: "redeem", fields: { asset, grains: parseGrains(quote, amount) } };
   };
   const supply = (amount: string): LendingAct => ({ name: "supply", fields: { asset, grains: parseGrains(quote, amount) } });
   const move = (name: "deposit" | "withdraw") => (amount: string) => ({

@@ -8,8 +8,11 @@ import { MarketsContext } from "../../../client/markets/context.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { margin } from "../../margin/api.ts";
 import { lending } from "../api.ts";
+import { provenShares } from "../client/proven_shares.ts";
+import { sharesFor } from "../client/views.ts";
 
-/** An operation of lending, or margin's `deposit` and `withdraw`, which repay and borrow. */
+/** An operation of lending, or margin's `deposit` and `withdraw`, which repay and borrow. A redemption names `grains`, and
+ *  gets its shares from proofs (CL62). */
 export interface LendingAct {
   readonly name: "supply" | "redeem" | "post" | "release" | "deposit" | "withdraw";
   readonly fields: Values;
@@ -42,6 +45,11 @@ async function send(context: MarketsContext, { name, fields }: LendingAct): Prom
   const api = name === "deposit" || name === "withdraw" ? margin : lending;
   const subaccount = Number(fields.subaccount);
   const isNew = name === "post" && (await context.subaccount(context.own({ subaccount }))) === undefined;
-  await context.send([...(isNew ? [openSubaccount({ subaccount })] : []), { api, name, input: fields }], { prove: false });
+  const lender = { owner: context.account, asset: Number(fields.asset) };
+  const input =
+    name === "redeem"
+      ? { asset: lender.asset, shares: sharesFor(await provenShares(context.client, lender), Number(fields.grains)) }
+      : fields;
+  await context.send([...(isNew ? [openSubaccount({ subaccount })] : []), { api, name, input }], { prove: false });
   return { isDone: true, text: "Done." };
 }

@@ -7,7 +7,7 @@ import { cancelById, onFailure, URGENT } from "../../../client/markets/cancel.ts
 import { decimalOf, type MarketName, wholeNumberOf } from "../../../client/markets/context.ts";
 import { requireFeature } from "../../../client/markets/features.ts";
 import { followOutcome, modeOf, notSent, type OrderRequest, type OrderResult, type outcomeOf } from "../../../client/markets/orders.ts";
-import { provenLimit } from "../../../client/markets/proven_marks.ts";
+import { provenPrice } from "../../../client/markets/proven_marks.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { ProvableReceipt, ReadOptions, Receipt, TransactionOptions, WaitOptions } from "../../../client/modules/interface.ts";
@@ -91,9 +91,9 @@ export async function place(
     price: price === undefined ? undefined : decimalOf(price, "price"),
     slippagePpm: slippage === undefined ? undefined : asInput(() => parsePercent(slippage, "the slippage")),
     book,
+    proven: await provenPrice(context.client, market, request),
   };
-  const { ticks: reported, lots } = asInput(() => previewOrder(termsFor(market, request), asked));
-  const ticks = await provenLimit(context.client, market, { ...asked, ticks: reported });
+  const { ticks, lots } = asInput(() => previewOrder(termsFor(market, request), asked));
   const placing = placeOrder({ ...order, subaccount: account.subaccount, market: market.market, price: ticks, size: lots });
   const { options, after } = followOutcome(context, market, { ...owner, id, side });
   const receipt = await context.send(join(placing, { id, ticks, lots }), { ...how, ...(codes && { codes }), sealed, ...options });

@@ -17,6 +17,8 @@ import type { Output, StoredContract } from "./views.ts";
 
 /** What the node has returned, in ticks, lots and scaled base units. */
 export interface MarginState {
+  /** CL61: the mark, if `book` is not trusted. */
+  readonly proven?: PreviewedOrder["proven"];
   readonly market: MarketInfo;
   readonly contract: Pick<StoredContract, "mark" | "initialPpm" | "currentInitialPpm" | "maintenancePpm" | "takerPpm">;
   /** Undefined: the subaccount holds no margin yet. */
@@ -78,7 +80,7 @@ export function previewPosition(state: MarginState, terms: PositionTerms): Posit
   const feeLevels = [{ fromUnits: 0, ...ratesOf(state) }];
   const { reserve: _, ...order } = previewOrder(
     { ...termsFor(market, terms), feeLevels },
-    { side, size, price, slippagePpm, book: state.book },
+    { side, size, price, slippagePpm, book: state.book, proven: price === undefined ? state.proven : undefined },
   );
   const lotsMax = lotsMaxOf(state, terms);
   // X70: a reduce-only order is cut to the position.

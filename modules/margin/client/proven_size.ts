@@ -42,7 +42,10 @@ export async function provenPreview(
     const lots = isShare
       ? Math.min(lotsOf(reported, terms), lotsOf(proven, terms))
       : lotsOf(reported, { ...terms, price: price ?? formatPrice(market, mark) });
-    const preview = previewPosition(reported, { ...terms, size: formatSize(market, lots), value: undefined });
+    const preview = previewPosition(
+      { ...reported, proven: marks.prices.get(market.market) },
+      { ...terms, size: formatSize(market, lots), value: undefined },
+    );
     const lotsMax = Math.min(lotsMaxOf(reported, terms), lotsMaxOf(proven, terms));
     const isCovered = preview.isCovered && (terms.reduceOnly === true || lots <= lotsMax);
     return { ...preview, sizeMax: formatSize(market, lotsMax), isCovered };

@@ -3,8 +3,10 @@
 import { doneOf, type Nodes, plainDoneOf } from "../../../client/dashboard/customers/signed_task.ts";
 import { signerOf } from "../../../client/dashboard/proof/signer_of.ts";
 import { cancelAllOrders, cancelOrder, deposit, openSubaccount, withdraw } from "../../../client/market_operations.ts";
+import { nearProven } from "../../../client/market_preview.ts";
 import { MarketsContext } from "../../../client/markets/context.ts";
 import { featuresOf } from "../../../client/markets/features.ts";
+import { provenMarks } from "../../../client/markets/proven_marks.ts";
 import { isReduction } from "../../../client/markets/reduction.ts";
 import { type Client, createClient } from "../../../client/modules/client.ts";
 import { inputError, orThrow } from "../../../client/modules/errors.ts";
@@ -39,6 +41,7 @@ interface Connection {
 }
 
 const MARGIN_WORDS = { freeTooLow: "Your equity does not cover the margin of this order. Move more to Perpetuals, or trade less." };
+const FAR_TEXT = "The price that is shown is far from the proven one. Try again, or use a limit order.";
 const MOVE_WORDS = { freeTooLow: "Less than that is available in Spot. Move less, or cancel open orders." };
 
 /** A key keeps its client, which knows the working node, the sealing key and the block of the last action. */
@@ -138,6 +141,11 @@ async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Prom
 
 /** CL60: a change signs terms that the trader has not entered, and so do the exits that it resizes. */
 async function provenStepOf({ context: { client }, owner, subaccount }: Sender, step: Step): Promise<Step> {
+  if (step.type === "place" && step.reference !== undefined && client.provesTerms) {
+    // CL61: the form may have derived the size from this price too, so a tighter limit would not be enough.
+    const { order, reference } = step;
+    if (nearProven(order.side, reference, (await provenMarks(client)).prices.get(order.market)) !== reference) throw inputError(FAR_TEXT);
+  }
   if (step.type !== "amend" || !client.provesTerms) return step;
   const { account, change } = step;
   const proving = { client, module: client.use(margin).margin };

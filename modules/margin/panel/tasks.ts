@@ -18,7 +18,8 @@ export interface PositionQuestion {
 export type Trigger = Output<"health">["triggers"][number];
 
 export type Step =
-  | { readonly type: "place"; readonly order: NewOrder }
+  /** CL61: `reference` is the mark or the market price with which the page has compared the limit of a market order. */
+  | { readonly type: "place"; readonly order: NewOrder; readonly reference?: number }
   | { readonly type: "cancel"; readonly order: OrderName }
   /** The worker plans it, for the subaccount of the task. A replacement gets `newId`, or else the old id. */
   | { readonly type: "amend"; readonly change: Change; readonly account: Account; readonly newId?: number | undefined }

@@ -28,6 +28,7 @@ export function adviceOn(codeName: string): string {
 const WHY_UNSENT: Readonly<Record<string, string>> = {
   generating: "the validators are still generating their sealing key; try again in a moment",
   emptyBook: "the other side of the book is empty; give a --price to place a resting order",
+  unprovenPrice: "the node has not proven the market's price; give a --price, or use another node",
 };
 
 /** The failure for a transaction without a result. */

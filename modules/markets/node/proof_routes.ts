@@ -72,15 +72,14 @@ function proveTerms(certified: ReturnType<CurrentMarkets["certified"]>) {
 }
 
 function proveMarks(certified: ReturnType<CurrentMarkets["certified"]>) {
-  const modules = certified?.frozen.modules;
-  if (certified === undefined || modules === undefined) return failureResponse({ ...NOT_YET, code: "notCertified" });
-  return {
-    header: certified.header,
-    certificate: certified.certificate,
-    marks: modules.proveWhole(MARKS_TABLES.marks),
-    contracts: modules.proveWhole(MARKS_TABLES.contracts),
-    series: modules.proveWhole(MARKS_TABLES.series),
+  if (certified === undefined) return failureResponse({ ...NOT_YET, code: "notCertified" });
+  const { header, certificate, frozen, markets } = certified;
+  const declared = frozen.modules && {
+    marks: frozen.modules.proveWhole(MARKS_TABLES.marks),
+    contracts: frozen.modules.proveWhole(MARKS_TABLES.contracts),
+    series: frozen.modules.proveWhole(MARKS_TABLES.series),
   };
+  return { header, certificate, markets: markets.proveTerms().markets, declared };
 }
 
 async function proveEvent(place: EventPosition, markets: CurrentMarkets, choice: FastChoice) {

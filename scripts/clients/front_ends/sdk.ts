@@ -69,7 +69,7 @@ export function openSdk({ options, random, isSpot, symbol }: Access, world: Worl
       const [price, change] = [String(terms.price), { ...named(order), size: sizeOf(terms.lots) }];
       return settle(
         isTrigger(order)
-          ? client.margin.amendTrigger({ ...change, triggerPrice: price })
+          ? client.margin.amendTrigger(terms.keepsPrice ? change : { ...change, triggerPrice: price })
           : trading.amend(terms.keepsPrice ? change : { ...change, price }),
         order,
       );

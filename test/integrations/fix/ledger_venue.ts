@@ -84,7 +84,7 @@ export class LedgerVenue {
   };
   bestPrices = async (market) => this.fixture.markets.book({ market, depth: 1 });
 
-  provenLimit = async (_market, { ticks }) => ticks;
+  provenPrice = async () => undefined;
 
   async market(name) {
     const { markets } = this.fixture;

@@ -49,7 +49,9 @@ function Closing({ screen, activity, close, ...setting }: ClosingProps & { reado
   if (offer !== undefined) offered.add(offer.price);
   function send(chosen: CloseOrder, moved?: string): void {
     if (!maySend) return;
-    const steps: Step[] = [{ type: "place", order: { ...chosen, id: nextOrderId() } }];
+    const steps: Step[] = [
+      { type: "place", order: { ...chosen, id: nextOrderId() }, ...(chosen.mode !== "limit" && { reference: position.mark }) },
+    ];
     ask(questionOf(market, steps, position.mark) ?? moved, () => {
       // Work with the same text runs once, so the text must tell this close from one that is still under way.
       const doing = `Closing ${sizeText(market, chosen.size)} ${market.symbol} at ${priceText(market, chosen.price)} or better…`;

@@ -127,8 +127,11 @@ function orderPlanOf(entry: Entry, setting: Setting, id: number): Plan {
   const { order, ...estimate } = estimateOf(termsFor(market, { reduceOnly: isReduceOnly }), draft, { book, holding });
   if (order === undefined) return estimate;
   if (market.state === "noTakers" && order.mode !== "postOnly") return estimate;
-  const steps: readonly Step[] = [{ type: "place", order: { ...order, market: market.market, id, isReduceOnly } }];
   const reference = contract?.mark ?? setting.mark ?? middleOf(book?.bids[0]?.price, book?.asks[0]?.price);
+  const placed = { ...order, market: market.market, id, isReduceOnly };
+  const steps: readonly Step[] = [
+    { type: "place", order: placed, ...(entry.type === "Market" && { reference: reference || order.price }) },
+  ];
   const plan: Plan = { ...estimate, steps, question: questionOf(market, steps, reference) };
   if (!market.isContract) return withSpotFunds(plan, order, setting);
   // The query `health` lists no positions in futures and options, so only the chain can check an order in those.
