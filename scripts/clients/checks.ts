@@ -40,8 +40,8 @@ type Ended = Call & Required<Pick<Call, "told">>;
 
 /** A call that has had a healthy node for this long has a result. */
 const DECIDED_MS = 15_000;
-/** The default limit of a trigger. CL61 keeps that of a market order nearer. */
-const OPEN_LIMIT_SHARE = 0.05;
+/** The default limit of a trigger, and the wider one of Hyperliquid's API. CL61 keeps that of a market order nearer than either. */
+const OPEN_LIMIT_SHARES = { usual: 0.05, hyperliquid: 0.1 };
 
 export function* findingsOf(bot: Bot, { healedMs }: { readonly healedMs: number }): Generator<Finding> {
   for (const call of bot.calls) {
@@ -81,11 +81,12 @@ export function* checkResending({ publicOrders }: AccountRecord, asked: readonly
 
 /** CT11: every order and trigger has the market, the side, the price and the size of a call. A limit that the call has left open is near
  *  the true best price, or near the trigger price. */
-export function* checkMeaning({ publicOrders, publicTriggers }: AccountRecord, meant: readonly Order[]): Generator<Finding> {
+export function* checkMeaning({ name, publicOrders, publicTriggers }: AccountRecord, meant: readonly Order[]): Generator<Finding> {
+  const share = OPEN_LIMIT_SHARES[name.startsWith("hyperliquid") ? "hyperliquid" : "usual"];
   for (const signed of [...publicOrders, ...publicTriggers.values()]) {
     const { market, side, price, lots, height } = signed;
     const limit = "limit" in signed ? signed.limit : undefined;
-    const isNear = (given: number, to: number): boolean => (side === "buy" ? given - to : to - given) <= to * OPEN_LIMIT_SHARE + 1;
+    const isNear = (given: number, to: number): boolean => (side === "buy" ? given - to : to - given) <= to * share + 1;
     const hasPrice = (each: Order): boolean =>
       each.kind === "market" ? isNear(price, each.price) : each.price === price && isNear(limit ?? price, price);
     const isMeant = meant.some(
