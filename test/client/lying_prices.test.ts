@@ -126,11 +126,11 @@ t.test("CL61: the screen signs no market order from a price that is far from the
 });
 
 t.test("CL62: a false value of the shares changes no redemption, also in a pool with seized collateral", async (t) => {
-  const { honest, behind, fixture } = await openLab(t, { jump: "10%", later: [{ state: lendingState, parameters: lent.PARAMETERS }] });
+  const { honest, behind, fixture } = await openLab(t, { later: [{ state: lendingState, parameters: lent.PARAMETERS }] });
   const { lending: own } = honest.use(lending);
   await own.supply({ amount: "20000", ...OPEN });
   fixture.must(["alice", { type: "subaccountOpen", subaccount: 0 }, lent.post(10_000), lent.withdraw(7_000)]);
-  for (let second = 0; second < 120; second++) fixture.second({ [ETH]: 5_000 });
+  for (let price = 9_900; price >= 8_000; price -= 100) fixture.second({ [ETH]: price });
   t.equal((await own.module.pools({})).value.pools[0].holdings.length, 1);
   const lies = [{ value: 600_000_000 }, { value: 10 ** 12 }, { shares: "1" }];
   for (const lie of lies) {

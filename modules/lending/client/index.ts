@@ -1,5 +1,5 @@
-/** `createClient(…).use(lending)`: collateral and lenders' pools in symbols and decimals. The methods throw ClientError. Receipts are
- *  proven; what is read is one node's word (CL6). */
+/** `createClient(…).use(lending)`: collateral and lenders' pools in symbols and decimals. The methods throw ClientError. Receipts and
+ *  the value behind a redemption are proven; what is read is one node's word (CL6). */
 
 import { findMarket, formatGrains, formatSize, parseSize } from "../../../client/catalog.ts";
 import { decimalOf, type MarketName, SEND_KEYS } from "../../../client/markets/context.ts";
