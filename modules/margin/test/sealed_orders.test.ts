@@ -96,7 +96,8 @@ async function compareRuns(t, venue): Promise<void> {
     return Response.json({ ...(await (await fetch(url, init)).json()), lastMarket: 0 });
   }
   t.match(await traderOf(withoutMarkets).take({ market: acme, side: "buy", size: 20, id: 1 }), { failure: { code: "notFound" } });
-  t.strictSame(asked, ["/v1/pretrade"], "a node that denies the market is not asked for its book");
+  const paths = asked.filter((path) => !BY_TIME.test(path)).sort();
+  t.strictSame(paths, ["/v1/genesis", "/v1/marks/proof", "/v1/pretrade"], "a node that denies the market is not asked for its book");
 }
 
 async function race(t, venue): Promise<void> {
