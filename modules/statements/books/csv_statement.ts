@@ -42,6 +42,7 @@ export function readCsvStatement(text: string, options: ReadOptions & { readonly
   const remarks: Row[] = above.map((line, at) => ({ cells: cellsOf(line, separator), position: `line ${at + 1}` }));
   for (const row of remarks) if (row.cells.filter((cell) => isAmount(cell, options)).length === 1) takeBalance(row, row.cells);
   let pendingTitle = remarks.reduce<string | undefined>((title, { cells }) => pendingTitleAfter(cells, title), undefined);
+  const unendedLine = /[\r\n]$/.test(text) ? undefined : below.at(-1)?.line;
   const rows = below.flatMap(({ cells, line }): Row[] => {
     const row = { cells, position: `line ${line}` };
     if (cells[0] === names[0] && cells.join() === names.join()) return [];
@@ -50,7 +51,7 @@ export function readCsvStatement(text: string, options: ReadOptions & { readonly
         `line ${line} has ${cells.length} cells, and the header ${names.length}; name each column, and quote cells that hold a "${separator}"`,
       );
     if (takeBalance(row, balanceCellsOf(cells, columns))) return [];
-    if (!isRemark(cells, columns, options)) return [{ ...row, pendingTitle }];
+    if (!isRemark(cells, columns, options)) return [{ ...row, pendingTitle, mayBeCut: line === unendedLine }];
     pendingTitle = pendingTitleAfter(cells, pendingTitle);
     remarks.push(row);
     return [];

@@ -9,6 +9,8 @@ export interface Row {
   readonly cells: readonly string[];
   /** The title above it, if that says that the rows below are not booked. */
   readonly pendingTitle?: string | undefined;
+  /** No line break follows it, so its file may have been read while it was written. */
+  readonly mayBeCut?: boolean | undefined;
 }
 
 export interface Table {

@@ -41,6 +41,7 @@ export interface TableContent {
   readonly days: { readonly firstMs: number; readonly lastMs: number } | undefined;
 }
 
+const CUT_DOUBT = "the file may be cut off in this row (end the file with a line break)";
 const NO_DIRECTION = "no sign, direction or balance shows that it is a credit (state that with --unsigned credit or debit)";
 
 /** Throws InputError that names the row. */
@@ -122,7 +123,8 @@ function figuresOf(
       unitDoubt ??
       accountDoubt ??
       spares.doubtOf(rows[at] as Row, entry.amount) ??
-      (fees[at] === 0n ? undefined : feeDoubt);
+      (fees[at] === 0n ? undefined : feeDoubt) ??
+      (rows[at]?.mayBeCut === true ? CUT_DOUBT : undefined);
     return doubt === undefined ? entry : { ...entry, doubt };
   });
   const notes = [

@@ -140,3 +140,10 @@ t.test("BR15: without its library a reader says what to install", { skip }, asyn
   const database = `postgres:///none?host=${directory}`;
   await t.rejects(readBook("pg:v", { asset: EUR, database }), { code: "environment", message: /sealstone install pg$/ });
 });
+
+t.test("BR91: a last row without a line break is compared, but in doubt, wherever it was cut off", async (t) => {
+  const whole = "date,amount,reference\n2026-01-05,-20.00,7\n2026-01-13,125.00,4711\n";
+  const doubtsOf = async (text) => (await read(text)).entries.map(({ doubt }) => doubt?.includes("line break") ?? false);
+  for (const cut of [1, 3, 5, 9]) t.same(await doubtsOf(whole.slice(0, -cut)), [false, true], `without ${cut} characters`);
+  for (const text of [whole, whole.replaceAll("\n", "\r\n"), `${whole}Printed by the bank`]) t.same(await doubtsOf(text), [false, false]);
+});

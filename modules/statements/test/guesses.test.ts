@@ -14,7 +14,7 @@ const RETURNED = /^the return in/;
 /** What a repair does with the first entry that it sees. */
 const firstOf = (content) => repairsFor({ status: "known", name: "book", ...content })[0];
 /** "@" and "#" stand for two days. */
-const ofCsv = (text) => firstOf(readCsvStatement(text.replaceAll("@", "2026-01-05").replaceAll("#", "2026-01-06"), OPTIONS));
+const ofCsv = (text) => firstOf(readCsvStatement(`${text.replaceAll("@", "2026-01-05").replaceAll("#", "2026-01-06")}\n`, OPTIONS));
 
 const entryOf = (Amt, CdtDbtInd, Dt, more = {}) => ({ Amt, CdtDbtInd, Sts: "BOOK", BookgDt: { Dt }, ...more });
 const creditOf = (more = {}) => entryOf("50", "CRDT", "2026-01-05", { NtryDtls: { TxDtls: { Refs: { EndToEndId: "1" }, ...more } } });

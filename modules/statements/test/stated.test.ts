@@ -17,7 +17,10 @@ const HOUR_MS = 3_600_000;
 const read = (text, flags = {}) => ({
   status: "known",
   name: "book",
-  ...readCsvStatement(text.replaceAll("@", "2026-01-05"), { ...bookOptionsOf({ asset: USD, ...flags }), savedMs: Date.UTC(2030, 0) }),
+  ...readCsvStatement(`${text.replaceAll("@", "2026-01-05")}\n`, {
+    ...bookOptionsOf({ asset: USD, ...flags }),
+    savedMs: Date.UTC(2030, 0),
+  }),
 });
 
 /** Each case has a table, what a repair does with its rows or why it is refused, and flags. */
