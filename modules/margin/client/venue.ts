@@ -8,7 +8,7 @@ import type { OperationOptions, Receipt } from "../../../client/modules/interfac
 import { digitsOf, formatPercent, InputError, parseCount, parseDecimal, parsePercent, stepOfDecimals } from "../../../client/units.ts";
 import { grainOf } from "../../../types/markets/listing.ts";
 import { type FeedView, oracles } from "../../oracles/client/index.ts";
-import { type Governed, govern } from "../../venue/client/govern.ts";
+import { type Governed, govern, governChange } from "../../venue/client/govern.ts";
 import { readState, viewOf } from "../../venue/client/views.ts";
 import {
   CAP_UNITS_DEFAULT,
@@ -56,7 +56,7 @@ type OfContract<Fields = unknown> = Fields & { readonly market: MarketName } & O
 export interface ContractsClient {
   /** For a key of the venue: lists a perpetual. Like the next three it is announced, unless this key alone may act at once. */
   openContract(contract: NewContract): Promise<Governed>;
-  /** Terms that are left out stay as they are now, by proof. */
+  /** Terms that are left out stay as they are now, by proof. It refuses to leave out one that a waiting announcement changes. */
   setTerms(change: OfContract<ContractTerms>): Promise<Governed>;
   /** Closes all positions of a halted contract at `price` or else its last mark, and then its market. The price must lie within the
    *  contract's `settlementRange`. */
@@ -97,7 +97,14 @@ export function contractsClientOf(context: MarginContext): ContractsClient {
       // The terms that stay are signed too, so the node must not choose them.
       const [before, feed] = await Promise.all([proveListing(context, market, { minHeight }), feedOf(context, stored.symbol)]);
       const terms = asInput(() => termsOf(change, { before, quote: market.quote, feed, others }));
-      return govern(context.client, operations.setTerms({ market: market.market, ...terms }), how);
+      const omitted = {
+        initialPpm: initialRate === undefined && "the initial rate",
+        capUnits: cap === undefined && "the cap",
+        takerPpm: takerFee === undefined && "the taker fee",
+        makerPpm: makerFee === undefined && "the maker fee",
+        rebatePpm: makerFee === undefined && "the maker fee",
+      };
+      return governChange(context.client, operations.setTerms({ market: market.market, ...terms }), { subject: "market", omitted }, how);
     },
     async settleContract(request) {
       checkKeys(request, ["market", "price", ...SEND_KEYS], 'settleContract({ market: "BTC-PERP" })');

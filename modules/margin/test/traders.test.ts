@@ -107,17 +107,18 @@ async function checkTrading(t: Test, { clientOf, setMark }: ServedVenue): Promis
 }
 
 async function checkLies(t: Test, { net, clientOf }: ServedVenue): Promise<void> {
-  function clientThrough(truth: RegExp, lie: string, deadlineMs?: number) {
+  function clientThrough(truth: RegExp, lie: string, options: object) {
     const lying = async (url, init) => {
       const response = await fetch(url, init);
       return new Response((await response.text()).replace(truth, lie), response);
     };
-    return createNativeClient({ url: net.url, chainId: net.chainId, account: testnetAccount(0), fetch: lying, deadlineMs })
+    return createNativeClient({ url: net.url, account: testnetAccount(0), fetch: lying, ...options })
       .use(margin)
       .use(oracles);
   }
+  // With a `chainId`, the proof of the catalog would catch these lies before the position's own proof does (CL60).
   const proveThrough = (truth: RegExp, lie: string) =>
-    clientThrough(truth, lie, 1_000).margin.provePosition({ market: 1, owner: testnetAccount(TRADER).id });
+    clientThrough(truth, lie, { deadlineMs: 1_000 }).margin.provePosition({ market: 1, owner: testnetAccount(TRADER).id });
   t.match(await proveThrough(/"long":\d+/, '"long":1'), { size: "0.150" }, "the size is read from the proof");
   for (const [truth, lie] of [
     [/"sizeDecimals":3,"takerPpm"/, '"sizeDecimals":2,"takerPpm"'],
@@ -125,7 +126,7 @@ async function checkLies(t: Test, { net, clientOf }: ServedVenue): Promise<void>
     [/"grainDigits":0/, '"grainDigits":1'],
   ])
     await t.rejects(proveThrough(truth, lie), { reason: "wrongRoot", message: /no contract with the terms that the node lists/ }, lie);
-  const misled = clientThrough(/(?<="capUnits":\d+,"takerPpm":|"jumpPpm":)\d+/g, "2000");
+  const misled = clientThrough(/(?<="capUnits":\d+,"takerPpm":|"jumpPpm":)\d+/g, "2000", { chainId: net.chainId });
   const termsBy = async (client) => [(await client.margin.contract(market)).takerFee, (await client.oracles.list())[0].jumpLimit];
   t.same(await termsBy(misled), ["0.2%", "0.2%"]);
   await misled.margin.setTerms({ market, cap: "20000000", ...FAST });
@@ -194,6 +195,15 @@ async function checkSettlement(t: Test, { clientOf }: ServedVenue): Promise<void
   await first.venue.announceSigners({ keys: [first.account, second.account], threshold: 2, guardian: first.account }, FAST);
   await until(async () => (await first.venue.status()).threshold === 2);
   t.match((await first.margin.setProfitWait({ seconds: 7_200, ...FAST })).announcement, { terms: { profitWait: "7200 s" } });
+  await first.margin.setTerms({ market, cap: "25000000", makerFee: "0.01%", ...FAST });
+  const fee = { market, takerFee: "0.06%", ...FAST };
+  await t.rejects(first.margin.setTerms(fee), refused(/would undo announcement \d+, .* Also give the cap and the maker fee\.$/));
+  t.ok((await first.margin.setTerms({ ...fee, cap: "24000000", makerFee: "0.01%" })).announcement);
+  const feeds = first.use(oracles).oracles;
+  const feed = { symbol: "BTC/USD", reporters: ["11", "22", "33", "44"].map((byte) => byte.repeat(32)) };
+  await feeds.setFeed({ ...feed, jumpLimit: "3%" }, FAST);
+  await t.rejects(feeds.setFeed(feed, FAST), refused(/would undo announcement \d+, .* Also give the jump limit\.$/));
+  t.ok((await feeds.setFeed({ ...feed, symbol: "XAU/USD", decimals: 2 }, FAST)).announcement, "another feed is not held up");
   const { announcement } = await first.margin.settleContract({ market, ...FAST });
   t.match(announcement, { operation: "margin.settleContract", terms: { market }, isApproved: false });
   await second.venue.approve(announcement.announcement, FAST);

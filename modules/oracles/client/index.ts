@@ -10,7 +10,7 @@ import { type Decimal, formatPercent, formatSteps, parseCount, stepOfDecimals } 
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { meantHint } from "../../../types/near.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
-import { type Governed, govern } from "../../venue/client/govern.ts";
+import { type Governed, govern, governChange } from "../../venue/client/govern.ts";
 import { oracles as api } from "../api.ts";
 import { encodePrices, FAR_JUMP, FEED_SYMBOL_RULE, HOLD_SECONDS_MAX, isFeedSymbol, PRICE_LIMIT, splitPrices } from "../wire/feeds.ts";
 import { checkDecimals, type FeedChange, setFeedInputOf } from "./feed_change.ts";
@@ -133,7 +133,9 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         // The terms that stay are signed too, so the node must not choose them.
         const { height: minHeight } = orThrow(await raw.feed({ symbol }), FEEDS);
         const present = await proveTerms(raw, symbol, { minHeight });
-        return govern(client, raw.operations.setFeed(setFeedInputOf({ ...change, symbol }, present)), options);
+        const operation = raw.operations.setFeed(setFeedInputOf({ ...change, symbol }, present));
+        const omitted = { jumpPpm: change.jumpLimit === undefined && "the jump limit" };
+        return governChange(client, operation, { subject: "symbol", omitted }, options);
       },
     };
   },
