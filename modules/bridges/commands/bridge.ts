@@ -8,6 +8,7 @@ import { printReceipt } from "../../../node/cli/sending.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { print } from "../../../node/cli/trading.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, type JsonChoice } from "../../../node/command/result.ts";
 import { reportGoverned } from "../../venue/commands/governed.ts";
@@ -51,10 +52,14 @@ export function addReading(parent: Command): void {
 
 export function addVenue(parent: Command): void {
   withKey(withPeer(parent.command("open")))
-    .description("for the venue: open this end of a bridge; it trusts the validators that the peer's node shows")
+    .description("for the venue: open this end of a bridge; it trusts the peer's validators")
     .argument("<name>", "the same at both ends")
-    .option("--peer-chain <id>", "refuse any other chain as the peer")
+    .option("--peer-chain <id>", "refuse any other chain as the peer; needed with --peer")
     .action(async (name: string, options: Options & { readonly peerChain?: string }) => {
+      if (options.peer !== undefined && options.peerChain === undefined)
+        throw usageFailure(
+          "add --peer-chain ID, or the node at --peer chooses whom the bridge trusts for good; ask the other venue for its id",
+        );
       const peer = await peerOf({ ...options, chain: options.peerChain }, { chain: options.peerChain });
       const opened = await explained((await signerOf(options)).open({ name, peer }, UNPROVEN));
       reportGoverned(options, opened, ["opened", "to open"], `the bridge ${name} to chain ${opened.peerChain}`);

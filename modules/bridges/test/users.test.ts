@@ -98,6 +98,7 @@ t.test("BR47: nothing is sent over a bridge with a false checkpoint, or that can
 t.test("BR46: `bridge open --peer-chain` opens no bridge to another chain", async (t) => {
   const run = (line) => runSealstone("bridge", ...line.split(" "), "--node", urls[0], "--json");
   t.match(await run(`open pinned --from 0 --peer ${urls[1]} --peer-chain ${"11".repeat(32)}`), { code: 1, stderr: /otherChain/ });
+  t.match(await run(`open pinned --from 0 --peer ${urls[1]}`), { code: 1, stderr: /add --peer-chain ID/ });
   t.notMatch(JSON.stringify((await run("show")).json), /pinned/);
 });
 
