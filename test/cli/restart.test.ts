@@ -151,7 +151,16 @@ t.test("CL41: a reporter, a relayer, keepers and gateways wait for their node, a
   const key = join(directory, "reporter-1", "account.seed");
   const reporter = startProgram(t, ["feed", "report", join(folder, "sources.json"), "--seed-file", key, "--chain", chainId]);
   const pinned = [...trader, "--chain", chainId];
-  const tower = startProgram(t, ["channel", "watch", ...pinned, "--port", `${towerPort}`, "--store", join(folder, "tower.sqlite")]);
+  const tower = startProgram(t, [
+    "channel",
+    "watch",
+    "--anybody",
+    ...pinned,
+    "--port",
+    `${towerPort}`,
+    "--store",
+    join(folder, "tower.sqlite"),
+  ]);
   const memory = join(folder, "keeper.json");
   const keeper = startProgram(t, ["rent", "cold", "keep", ...pinned, "--memory", memory]);
   for (const prints of [reporter, tower, keeper, ...started.map((each) => each.prints)]) await prints("waiting for the node");

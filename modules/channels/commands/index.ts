@@ -28,6 +28,6 @@ export const commands: ModuleCommands = {
       'channel serve BTC/USD --bid 64990 --ask 65010 --deposit "1 BTC" --account 1 --from 0',
       "channel serve USD --anybody --seed-file shop.seed",
     ],
-    "channel watch": ["channel watch --from 2", "channel watch --account ACCOUNT --chain CHAIN_ID --seed-file tower.seed"],
+    "channel watch": ["channel watch --anybody --from 2", "channel watch --account ACCOUNT --chain CHAIN_ID --seed-file tower.seed"],
   },
 };

@@ -23,12 +23,12 @@ interface ServiceChoice extends Choice, MetricsChoice {
   readonly host: string;
   readonly port: string;
   readonly account?: readonly string[];
+  readonly anybody?: boolean;
   readonly channelsMax?: string;
   readonly otherNode?: readonly string[];
 }
 
 interface ServeChoice extends ServiceChoice, ChannelPrices {
-  readonly anybody?: boolean;
   readonly deposit?: readonly string[];
   readonly tower?: readonly string[];
 }
@@ -41,6 +41,7 @@ const withListener = (command: Command, port: string): Command =>
     .option("--host <address>", "listen here; there is no TLS", "127.0.0.1")
     .option("--port <port>", "0 takes a free one", port)
     .option("--account <account>", "serve only channels of this account; may be repeated", repeated)
+    .option("--anybody", "in place of --account: serve every account, each of which can cost you fees and lock a provider's deposit")
     .addOption(metricsOption())
     .option("--channels-max <count>", `serve at most so many channels (default: ${CHANNELS_MAX_DEFAULT})`);
 
@@ -49,7 +50,6 @@ export function addServiceCommands(parent: Command): void {
     .summary("run a provider")
     .description("Join channels, take payments, quote, overrule old states and collect, until SIGINT or SIGTERM.")
     .argument("<assets>", "two symbols such as BTC/USD, or one for payments alone")
-    .option("--anybody", "in place of --account: serve every account, each of which can lock a deposit and cost you fees")
     .option("--bid <price>", "buy the first asset at this price in the second")
     .option("--ask <price>", "sell it at this price")
     .option("--deposit <amount>", 'what you put into each channel, such as "1 BTC"; once for each asset', repeated)
@@ -64,11 +64,9 @@ export function addServiceCommands(parent: Command): void {
 }
 
 function serve(pair: string, choice: ServeChoice): Promise<void> {
-  const { bid, ask, anybody, deposit, tower: towers } = choice;
+  const { bid, ask, deposit, tower: towers } = choice;
   const names = pair.split("/");
   if (names.length > 2) throw usageFailure(`give two symbols such as BTC/USD, or one, not ${JSON.stringify(pair)}`);
-  if (!namesClients({ accounts: choice.account, anybody }))
-    throw usageFailure("give either --account for each client, or --anybody, which lets anybody lock your deposits and cost you fees");
   return runService("Serving", choice, async (settings) => {
     parsePrices({ bid, ask });
     const assets = await Promise.all(names.map((name) => settings.client.asset(name)));
@@ -76,7 +74,6 @@ function serve(pair: string, choice: ServeChoice): Promise<void> {
     return startProvider({
       ...settings,
       assets: names,
-      anybody,
       deposit,
       towers,
       prices,
@@ -86,7 +83,11 @@ function serve(pair: string, choice: ServeChoice): Promise<void> {
 }
 
 function runService(verb: string, choice: ServiceChoice, start: (settings: ServiceSettings) => Promise<RunningService>): Promise<void> {
-  const { host, node, otherNode: others = [] } = choice;
+  const { host, node, anybody, otherNode: others = [] } = choice;
+  if (!namesClients({ accounts: choice.account, anybody }))
+    throw usageFailure(
+      "give either --account for each client, or --anybody, which lets anybody cost you fees and lock a provider's deposits",
+    );
   const port = integerOf(choice.port, { name: "--port", min: 0, max: 65_535, fallback: 0 });
   const channelsMax = integerOf(choice.channelsMax, { name: "--channels-max", min: 1, max: CHANNELS_MAX, fallback: CHANNELS_MAX_DEFAULT });
   disableDebuggerSignal();
@@ -96,7 +97,9 @@ function runService(verb: string, choice: ServiceChoice, start: (settings: Servi
     const failed = (what: string) => (error: unknown) => {
       throw systemCodeOf(error) === undefined ? error : new CommandFailure("environment", `${what}: ${messageOf(error)}`);
     };
-    const service = await startWhenUp(() => start({ client, store, host, port, accounts, channelsMax })).catch(failed("it cannot start"));
+    const service = await startWhenUp(() => start({ client, store, host, port, accounts, anybody, channelsMax })).catch(
+      failed("it cannot start"),
+    );
     using _funds = await watchFeeFunds([client], choice);
     const { url } = service;
     const started = choice.json === true ? JSON.stringify({ type: "listening", url }) : `${verb} channels at ${url} as ${client.account}`;

@@ -31,8 +31,10 @@ export interface ServiceSettings {
   readonly host?: string | undefined;
   /** Default: a free one. */
   readonly port?: number | undefined;
-  /** Serves only channels of these accounts. A tower serves all by default. */
+  /** Serves only channels of these accounts. */
   readonly accounts?: readonly string[] | undefined;
+  /** In place of `accounts`. Anybody can then take up its channels, cost it fees, and lock a provider's deposit. */
+  readonly anybody?: boolean | undefined;
   /** Default: 1,000. */
   readonly channelsMax?: number | undefined;
 }
@@ -41,8 +43,6 @@ export interface ServiceSettings {
 export interface ProviderSettings extends ServiceSettings {
   /** Two symbols, such as ["BTC", "USD"], or one for payments alone. */
   readonly assets: readonly (string | number)[];
-  /** In place of `accounts`. Anybody can then lock its deposit and cost it fees. */
-  readonly anybody?: boolean | undefined;
   /** What it puts into each channel that it joins. Default: nothing. */
   readonly deposit?: AmountInput | readonly AmountInput[] | undefined;
   /** Is asked for each quote, which then binds the provider for five seconds. Undefined declines. */
@@ -63,19 +63,18 @@ export interface RunningService {
   stop(): Promise<void>;
 }
 
-const SHARED_KEYS = ["client", "store", "host", "port", "accounts", "channelsMax", "onEvent"];
+const SHARED_KEYS = ["client", "store", "host", "port", "accounts", "anybody", "channelsMax", "onEvent"];
 const [TICK_MS, DAY_MS] = [100, 86_400_000];
 
-/** A provider locks its deposit and pays fees for each channel that it joins, so its owner must say whom it serves. */
-export const namesClients = ({ accounts, anybody }: Pick<ProviderSettings, "accounts" | "anybody">): boolean =>
+/** Each channel that a provider or a tower takes can cost it fees, so its owner must say whom it serves. */
+export const namesClients = ({ accounts, anybody }: Pick<ServiceSettings, "accounts" | "anybody">): boolean =>
   (accounts !== undefined) !== (anybody === true);
 
 /** Joins the channels that clients open, takes their payments, quotes, and overrules old states. Throws ClientError, or the error of the
  *  listener. */
 export async function startProvider(settings: ProviderSettings): Promise<RunningService> {
-  const keys = [...SHARED_KEYS, "assets", "anybody", "deposit", "prices", "quote", "towers", "periodMsMax"];
+  const keys = [...SHARED_KEYS, "assets", "deposit", "prices", "quote", "towers", "periodMsMax"];
   checkKeys(settings, keys, 'startProvider({ client, store, accounts, assets: ["BTC", "USD"] })');
-  if (!namesClients(settings)) throw inputError("Give either the `accounts` that the provider serves, or `anybody: true`.");
   const { client, prices, onEvent, channelsMax } = settings;
   const { ports, accounts, periodMsMin } = await prepare(settings);
   const named = Array.isArray(settings.assets) ? (settings.assets as ProviderSettings["assets"]) : [];
@@ -110,13 +109,14 @@ export async function startProvider(settings: ProviderSettings): Promise<Running
 export async function startTower(
   settings: ServiceSettings & { readonly onEvent?: ((event: TowerEvent) => void) | undefined },
 ): Promise<RunningService> {
-  checkKeys(settings, SHARED_KEYS, "startTower({ client, store })");
+  checkKeys(settings, SHARED_KEYS, "startTower({ client, store, accounts })");
   const { ports, accounts } = await prepare(settings);
   const { client, channelsMax, onEvent } = settings;
   return run(await createTower({ ...ports, accounts, channelsMax, onEvent, hasFees: () => hasTowerFees(client, ports) }), settings);
 }
 
-async function prepare({ client, store, accounts, channelsMax = 1 }: ServiceSettings) {
+async function prepare({ client, store, accounts, anybody, channelsMax = 1 }: ServiceSettings) {
+  if (!namesClients({ accounts, anybody })) throw inputError("Give either the `accounts` that it serves, or `anybody: true`.");
   if (typeof client?.use !== "function" || typeof store?.swap !== "function")
     throw inputError("Give a `client` from createClient, and a `store` from openChannelStore.");
   if (!Number.isSafeInteger(channelsMax) || channelsMax < 1) throw inputError("`channelsMax` is a whole number from 1.");

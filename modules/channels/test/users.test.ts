@@ -56,7 +56,7 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
   const clientOf = (index) => createClient({ url: net.url, bls, account: testnetAccount(index) }).use(channels);
   const [file, events] = [join(directory, "all"), []];
   const store = openChannelStore(file);
-  const tower = await startTower({ client: clientOf(3), store });
+  const tower = await startTower({ client: clientOf(3), store, anybody: true });
   const terms = { assets: ["ETH", "USD"], deposit: "10 ETH", prices: () => ({ bid: "2499", ask: "2501" }), towers: [tower.url] };
   const accounts = [1, 2].map((index) => testnetAccount(index).id);
   const provider = await startProvider({ client: clientOf(0), store, ...terms, accounts, onEvent: (event) => events.push(event) });
@@ -105,9 +105,11 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     t.same(textsOf((await own.close(channel, { store: empty }).finally(() => empty.close())).client), ["0 ETH", "5000 USD"]);
   });
 
-  t.test("a provider does not start until it is told whom it serves", async (t) => {
+  t.test("a provider or a tower does not start until it is told whom it serves", async (t) => {
     for (const flags of [[], ["--anybody", "--account", "1"]])
       t.match(await run(0, "serve", "USD", "--port", "0", ...flags), { code: 1, stderr: /either --account .* or --anybody/ });
+    t.match(await run(3, "watch", "--port", "0"), { code: 1, stderr: /either --account .* or --anybody/ });
+    await t.rejects(startTower({ client: clientOf(3), store }), { message: /`anybody: true`/ });
     for (const whom of [{}, { anybody: false }, { anybody: true, accounts }])
       await t.rejects(startProvider({ client: clientOf(0), store, assets: ["USD"], ...whom }), { message: /`anybody: true`/ });
   });

@@ -84,7 +84,7 @@ async function cheat(
   run: StaleParties & { readonly store: ReturnType<typeof openChannelStore>; readonly start: Start; say(text: string): void },
 ) {
   const { cheater, asset, store, start, signal } = run;
-  const tower = await start("tower", "watch");
+  const tower = await start("tower", "watch", "--anybody");
   const provider = await start("victim", "serve", `${asset}`, "--anybody", "--tower", tower.url);
   const chain = await chainOf(cheater);
   const opening = { provider: provider.url, deposit: { asset, units: DEPOSIT }, store, suite: nativeSuite };
@@ -103,7 +103,7 @@ async function cheat(
   await Promise.all([provider.kill(), tower.kill()]);
   run.say(`a provider and its tower are killed, and channel ${number} is closed at version ${old.version} of ${newest.version}`);
   await sendUntilDone(chain, closingMovesOf(number, old), signal);
-  const restarted = await start("tower", "watch");
+  const restarted = await start("tower", "watch", "--anybody");
   const [restartMs, { record: closing }] = [await chain.disputeMs(), await chain.prove(number, 0)];
   await until(signal, async () => (await chain.disputeMs()) >= Math.max(closing?.endsAtMs ?? 0, restartMs + TOWER_MS));
   const { net, salt } = old;
