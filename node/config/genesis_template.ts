@@ -8,6 +8,7 @@ import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/
 import { baseVersionOf } from "../../types/modules/base_version.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { venue } from "../../types/venue/venue.ts";
 import { usageFailure } from "../command/failure.ts";
 import {
@@ -128,6 +129,14 @@ export async function readTemplate(
     );
   }
   return template;
+}
+
+/** Orders can be front-run without the encrypted mempool, so a template with markets has it unless it says otherwise. What is malformed
+ *  is left for the schema to report. */
+export function withSealedOrders(json: unknown): unknown {
+  if (!isRecord(json) || json.markets === undefined) return json;
+  const { parameters = {} } = json;
+  return isRecord(parameters) ? { ...json, parameters: { sealingSuite: SEALING_SUITES.tdh2Ristretto255, ...parameters } } : json;
 }
 
 /** What the template itself has decided: the modules of its `plan`, and whether `markets` names a version. */

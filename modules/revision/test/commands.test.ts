@@ -66,14 +66,16 @@ t.test("RV1: genesis begins with the latest revision, and warns if --revision or
 
 t.test("UP17: genesis gives every module its latest version, and --revision 4 gives the versions of release 0.7.0", async (t) => {
   const [out, validator, account] = [join(folder, "versions.json"), await makeKeys(folder, "v1"), "ab".repeat(32)];
-  async function versionsOf(template, ...more) {
+  async function genesisOf(template, ...more) {
     const file = write("venue.json", JSON.stringify({ assets: [{ asset: 0, decimals: 6, issuer: account }], ...template }));
     const args = ["genesis", "--name", "n", "--out", out, "--template", file, ...more, validator];
     const { code, text } = await said(() => runCommandLine(args, { modules: MODULES }));
-    if (code !== 0) return text;
-    const nameOf = (id) => MODULES.find(({ api }) => api.id === id).api.name;
-    return (await readGenesis(out)).plan.modules.map(({ id, version }) => `${nameOf(id)} ${version}`).join(", ");
+    t.equal(code, 0, text);
+    return readGenesis(out);
   }
+  const nameOf = (id) => MODULES.find(({ api }) => api.id === id).api.name;
+  const versionsOf = async (...given) =>
+    (await genesisOf(...given)).plan.modules.map(({ id, version }) => `${nameOf(id)} ${version}`).join(", ");
   const latest = (name) => `${name} ${MODULES.findLast(({ api }) => api.name === name).api.version}`;
   const markets = { venue: "cd".repeat(32) };
   const signed = { ...markets, signers: { keys: [account, markets.venue], threshold: 2, guardian: account } };
@@ -94,6 +96,10 @@ t.test("UP17: genesis gives every module its latest version, and --revision 4 gi
     t.equal(await versionsOf(template), [today, `revision ${LATEST}`].filter(Boolean).join(", "));
     t.equal(await versionsOf(template, "--revision", "4"), repeated);
   }
+  const suiteOf = async (...given) => (await genesisOf(...given)).parameters.sealingSuite;
+  const chosen = { markets, parameters: { sealingSuite: 0 } };
+  const suites = [await suiteOf({ markets }), await suiteOf(chosen), await suiteOf({}), await suiteOf({ markets }, "--revision", "4")];
+  t.strictSame(suites, [1, 0, 0, 0], "a chain with markets encrypts orders by default");
 });
 
 t.test("RV1, E16: a successor chain can raise the revision that it inherits, and cannot lower it", async (t) => {
