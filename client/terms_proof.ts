@@ -104,7 +104,7 @@ export interface ProvenMarks {
   readonly perpetuals: ReadonlyMap<unknown, { readonly mark: number; readonly initialPpm: number; readonly fundingSum: bigint }>;
   /** It lacks a contract without a mark, and a spot market that has never traded. */
   readonly prices: ReadonlyMap<unknown, ProvenPrice>;
-  /** All spot markets. The slot is the market's number. */
+  /** CL62: all spot markets, in which a pool may hold collateral. The slot is the market's number. */
   readonly spots: readonly Readonly<Record<"slot" | "quote", number>>[];
 }
 
