@@ -10,8 +10,13 @@ const reportViolation = reporterOf("validity", "safety");
 export function createOrderedAgainChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
   /** By validator, the transactions that were final there since it started, with their heights. */
   const finals = new Map<number, Map<string, number>>();
+  /** By validator, the epoch and view of its last proposal. A leader that repeats it may have learnt more since it built the block. */
+  const proposedIn = new Map<number, string>();
 
   function onProposal({ atUs, validator, proposal }: TraceEventOf<"signedProposal">): Violation | undefined {
+    const position = `${proposal.header.epoch} ${proposal.header.view}`;
+    if (proposedIn.get(validator) === position) return undefined;
+    proposedIn.set(validator, position);
     const seen = finals.get(validator);
     if (seen === undefined || !honest.has(validator)) return undefined;
     for (const hash of proposal.transactionHashes) {

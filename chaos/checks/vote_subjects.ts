@@ -59,7 +59,9 @@ export function createVoteSubjectsChecker(
   }
 
   function onProposal({ atUs, validator, proposal: { header } }: TraceEventOf<"signedProposal">): Violation | undefined {
-    if (!proposedAtUs.has(chain.hashOf(header))) proposedAtUs.set(chain.hashOf(header), atUs);
+    // A leader repeats its proposal until the view ends, and its clock may have been corrected since it dated the block.
+    if (proposedAtUs.has(chain.hashOf(header))) return undefined;
+    proposedAtUs.set(chain.hashOf(header), atUs);
     const aheadMs = aheadOfClock(header, validator, atUs);
     if (aheadMs <= 0 || header.height === 1 || chain.header(header.parentHash) === undefined || isLeastTime(header)) return undefined;
     const what = `Validator ${validator} proposed a block for view ${header.view}`;

@@ -84,6 +84,11 @@ t.test("R14 validity: a proposal dated ahead of its proposer's clock, fires; by 
   t.equal(proposed(over(GENESIS_TIME_MS + 60_001)), undefined);
   const { proposer: validator } = over(GENESIS_TIME_MS + 60_002).header;
   t.equal(proposed(over(GENESIS_TIME_MS + 60_002), [fault(0, { type: "clockSkew", validator, offsetMs: 60_000 })]), undefined);
+  const skew = (edge: "begin" | "end") => fault(0, { type: "clockSkew", validator, offsetMs: 600_000 }, edge);
+  const early = proposes(validator, over(GENESIS_TIME_MS + 600_000).proposal);
+  const late = { ...early, atUs: 6_000_000 } as Untimed;
+  t.match(subjects([stores(1, parent), skew("begin"), skew("end"), late]), /594000 ms ahead/, "dated after the clock was corrected");
+  t.equal(subjects([stores(1, parent), skew("begin"), early, skew("end"), late]), undefined, "only repeated after that");
 });
 
 t.test("createClockBounds: skews and drifts, the latest that the clock can show", async (t) => {
