@@ -61,7 +61,7 @@ export type PrepareBundleResult =
 
 /** Prepares signed transactions as a bundle for a builder (CL8). Transactions that `signOpen` signed without a group are signed again for
  *  this group, so take their hashes from the result. `rules` is the chain's protocol version. It defaults to the newest that a node has
- *  reported to this program, or 1. */
+ *  reported to this program, or 2. */
 export function prepareBundle(given: BundleContents & { readonly rules?: ProtocolRules | undefined }): PrepareBundleResult {
   const { from, to, tip } = given;
   const error = findError(given);

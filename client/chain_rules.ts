@@ -9,12 +9,13 @@ const CHAINS_MAX = 64;
 const observed = createBoundedMap<ChainId, ProtocolRules>(CHAINS_MAX);
 
 export function noteRules(chainId: ChainId, rules: ProtocolRules): void {
-  if (rules > rulesObserved(chainId)) observed.set(chainId, rules);
+  if (rules > (observed.get(chainId) ?? 0)) observed.set(chainId, rules);
 }
 
-/** Returns 1 if no node has reported a higher version. */
+/** Returns 2 if no node has reported a version. A chain of rules 1 refuses what is signed for rules 2, whereas anybody can take a
+ *  transaction that is signed for rules 1 out of its bundle. */
 export function rulesObserved(chainId: ChainId): ProtocolRules {
-  return observed.get(chainId) ?? 1;
+  return observed.get(chainId) ?? 2;
 }
 
 /** The name in earlier releases. */

@@ -91,8 +91,8 @@ t.test("prepareBundle: id and last height are those that the builder comes to", 
     { transactions: [open({ nonce: 4, expiryHeight: at(9) }), open({ nonce: 5, expiryHeight: at(8) })] },
   ];
   for (const change of changes) {
-    const { id, lastHeight } = bundleOf(change);
-    t.match(asBuilder({ ...CONTENTS, ...change }), { ok: true, bundle: { id, lastHeight } });
+    const { id, lastHeight, transactions } = bundleOf(change);
+    t.match(asBuilder({ ...CONTENTS, ...change, transactions }), { ok: true, bundle: { id, lastHeight } });
   }
   t.equal(bundleOf({ transactions: [open({ nonce: 4, expiryHeight: at(9) })] }).lastHeight, 9);
   t.equal(bundleOf({ to: at(12) }).lastHeight, 12);

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { type BundleContents, groupOf, type PreparedBundle, prepareBundle } from "../../client/bundles.ts";
+import { noteRules } from "../../client/chain_rules.ts";
 import { type Account, accountFromSeed } from "../../client/keys.ts";
 import { type PreparedTransaction, type PrepareResult, signOpen } from "../../client/open.ts";
 import { transfer } from "../../client/operations.ts";
@@ -53,16 +54,18 @@ function signaturesOf(group: readonly PreparedTransaction[]): readonly (readonly
 }
 
 t.test("CL8 B10: prepareBundle: signs again for the group where the chain knows groups, with the same arguments", async (t) => {
-  const plain = bundleOf().transactions;
   t.strictSame(
-    signaturesOf(plain),
+    signaturesOf(bundleOf().transactions),
     [
-      [true, false],
-      [true, false],
+      [false, true],
+      [false, true],
     ],
     "nobody has told which rules the chain has",
   );
-  t.strictSame(plain, CONTENTS.transactions);
+  const old = "01".repeat(32);
+  noteRules(old, 1);
+  const transactions = [prepared(signOpen({ account: alice, chainId: old, nonce: 0, expiryHeight: 20, feeMax: 100n, operations: [pay] }))];
+  t.strictSame(bundleOf({ transactions }).transactions, transactions, "a chain that is known to have rules 1");
   const rpc = createRpc({ baseUrl: "http://node.test", deadlineMs: 5_000, fetch: node.fetch });
   t.strictSame(
     signaturesOf(bundleOf({ rules: 2 }).transactions),
