@@ -87,7 +87,7 @@ export class BlockExecutor {
     this.transactions = new TransactionExecutor(state, parameters, dispatch, long, meter);
     runtime.calls = this.transactions;
     this.priority = new PriorityReader(dispatch, long, this.transactions, state.meta);
-    this.#groups = new GroupExecutor({ state, runtime, executor: this.transactions, feeAsset: parameters.feeAsset });
+    this.#groups = new GroupExecutor({ terms, runtime, executor: this.transactions });
     this.#proofs = new BlockProofs(terms, runtime, this.#groups);
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     // MK14: a hook may change its price with any block.

@@ -240,7 +240,8 @@ export interface Simulation {
 export interface SimulatedGroup {
   /** A group that is not all or none is always included, with a receipt for each transaction. */
   readonly result: GroupResult;
-  /** By how much the group would change what `payee` has available in the fee asset. */
+  /** By how much the group would change what `payee` has available in the fee asset. For a group that is not all or none, it is at
+   *  most the fees. */
   readonly gain: bigint;
 }
 

@@ -10,7 +10,7 @@ import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ACCOUNT } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
-import { gasOf } from "./transaction_cost.ts";
+import { type CostTerms, feesOf, gasOf } from "./transaction_cost.ts";
 import type { TransactionExecutor } from "./transaction_executor.ts";
 
 /** MK28, MK39: tell the operations that their fee may be rolled back. */
@@ -23,20 +23,15 @@ export class GroupExecutor {
   readonly #state: LedgerState;
   readonly #executor: TransactionExecutor;
   readonly #runtime: GroupFlags;
-  readonly #feeAsset: number;
+  readonly #terms: CostTerms;
   /** GW7: what the groups of the running bundle or dry run may still have. */
   #gasLeft = 0;
 
-  constructor(options: {
-    readonly state: LedgerState;
-    readonly runtime: GroupFlags;
-    readonly executor: TransactionExecutor;
-    readonly feeAsset: number;
-  }) {
-    this.#state = options.state;
+  constructor(options: { readonly terms: CostTerms; readonly runtime: GroupFlags; readonly executor: TransactionExecutor }) {
+    this.#state = options.terms.state;
     this.#executor = options.executor;
     this.#runtime = options.runtime;
-    this.#feeAsset = options.feeAsset;
+    this.#terms = options.terms;
   }
 
   /** L21: runs the groups of a bundle, one after the other, in the block that the executor has begun. */
@@ -54,7 +49,7 @@ export class GroupExecutor {
     const { undo, meta } = this.#state;
     assert(height > meta.height, "L22: what is executed is not simulated");
     assert(!undo.isOpen, "L22: a simulation stands between blocks");
-    const key = accountKey(payee, this.#feeAsset);
+    const key = accountKey(payee, this.#terms.parameters.feeAsset);
     this.#executor.begin({ height, timeMs, rules });
     this.#executor.setRecipient(key);
     this.#gasLeft = BUNDLE_GAS_MAX;
@@ -65,7 +60,7 @@ export class GroupExecutor {
       const result = isAllOrNone ? this.#runGroup(transactions) : this.#runEach(transactions);
       const before = available;
       available = this.#availableOf(key);
-      return { result, gain: available - before };
+      return { result, gain: isAllOrNone ? available - before : this.#withinFees(available - before, transactions) };
     });
     this.#runtime.isInDryRun = false;
     undo.rollBack();
@@ -105,6 +100,13 @@ export class GroupExecutor {
   /** Each transaction succeeds or fails alone, as in the unencrypted part of a block. */
   #runEach(transactions: readonly ParsedTransaction[]): GroupResult {
     return { isIncluded: true, receipts: transactions.map((transaction) => this.#executor.execute(transaction)) };
+  }
+
+  /** L22: a payment in the open lane reaches the payee whoever builds the block, so a builder must not bid it away. */
+  #withinFees(gain: bigint, transactions: readonly ParsedTransaction[]): bigint {
+    if (gain <= 0n) return gain;
+    const fees = transactions.map((each) => feesOf(each, this.#terms)).reduce((sum, { fee, atFloors = fee }) => sum + atFloors, 0n);
+    return gain < fees ? gain : fees;
   }
 
   /** L7: what the account of this key can spend; 0 while it is not open. */

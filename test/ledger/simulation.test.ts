@@ -74,7 +74,7 @@ t.test("L22: takesBids: true exactly where builders are; the null application's 
   t.same(application.query("dryRun", { height: Height.of(1), timeMs: TimestampMs.of(1), rules: 2, payee: ERIN, groups }), []);
 });
 
-t.test("L22: gain: fees of what is included, and what is paid to the payee; nothing of a group that fails", async (t) => {
+t.test("L22: gain: fees of what is included, and what a bundle pays to the payee; nothing of a group that fails", async (t) => {
   const fixture = bundleFixture();
   const root = fixture.ledger.root;
   const results = simulate(fixture, {
@@ -91,9 +91,12 @@ t.test("L22: gain: fees of what is included, and what is paid to the payee; noth
   });
   t.strictSame(
     results.map(({ gain }) => gain),
-    [13n + 400n + 16n, 0n, 900n + 13n + 13n, -5n],
+    [13n + 400n + 16n, 0n, 3n * 13n, -5n],
     "who pays a fee to itself has lost nothing",
   );
+  const funding = fixture.payload(ALICE, [transfer(CAROL, 900n)]);
+  t.match(simulate(fixture, { groups: [each(funding)] }), [{ gain: 13n }], "a payment in the open lane is no income of building");
+  t.match(simulate(fixture, { groups: [allOrNone(funding)] }), [{ gain: 913n }]);
   t.match(results[1], {
     result: { isIncluded: false, position: 1, failed: { code: TX.operationsFailed, operationCodes: [OP.sameAccount] } },
   });
@@ -109,9 +112,10 @@ t.test("L6 L22: a linked chain that fails in a group of each for itself: takes b
   const fixture = bundleFixture();
   const chain = [transfer(CAROL, 100n, { flags: 1 }), transfer(BOB, 100_000n)];
   const [result] = simulate(fixture, {
+    payee: ALICE,
     groups: [each(fixture.payload(ALICE, [transfer(CAROL, 7n), ...chain]), fixture.payload(ALICE, [transfer(CAROL, 2n)]))],
   });
-  t.equal(result?.gain, 7n + 19n + 2n + 13n);
+  t.equal(result?.gain, -7n - 2n);
 });
 
 t.test("L19 L22: a payee whose account is not open: FEE_ACCOUNT takes the fees, also when a group opens it", async (t) => {
@@ -226,7 +230,9 @@ function expectedGroup(
   const failed = receipts[position];
   if (group.isAllOrNone && failed !== undefined)
     return { expected: { result: { isIncluded: false, failed, position }, gain: 0n }, kept: before };
-  const expected: SimulatedGroup = { result: { isIncluded: true, receipts }, gain: withGroup.balance - without.balance };
+  const change = withGroup.balance - without.balance;
+  const fees = group.transactions.reduce((sum, transaction) => sum + fixture.ledger.query("fees", transaction).fee, 0n);
+  const expected: SimulatedGroup = { result: { isIncluded: true, receipts }, gain: group.isAllOrNone || change < fees ? change : fees };
   return { expected, kept: [...before, ...group.transactions] };
 }
 
