@@ -4,7 +4,7 @@ import { isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";
 import { usageFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
-import { isHost } from "../../node/command/hosts.ts";
+import { isHost, isLoopback } from "../../node/command/hosts.ts";
 import { choiceOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
@@ -56,7 +56,7 @@ export const TARGET_OPTIONS = {
   source: { type: "string", value: "DIR", about: `for systemd: the checkout of Sealstone on the hosts (default: ${SOURCE_DEFAULT})` },
   ipv6: { type: "boolean", about: "containers reach each other over IPv6; an IPv6 address in --hosts implies it" },
   ...CLOSED_OPTION,
-  "full-hosts": { type: "string", value: "A,B", about: "with --closed: the hosts of the full nodes (default: beside their validators)" },
+  "full-hosts": { type: "string", value: "A,B", about: "with --closed: the hosts of the full nodes, whose addresses are public" },
 } as const;
 
 const OPTIONS = {
@@ -122,7 +122,7 @@ export function targetOf<Name extends Target["engine"]>(
   const fallback = engine === "k8s" ? VALIDATORS_DEFAULT : hosts.length;
   const validators = integerOf(values.validators, { name: "--validators", min: 1, max: VALIDATORS_MAX, fallback });
   const choice = clustersOf(values);
-  const fullHosts = fullHostsOf(values, { engine, validators });
+  const fullHosts = fullHostsOf(values, { engine, hosts, validators });
   const fullPerHost = values.closed === true ? perHostOf(fullHosts ?? hosts, validators) : 0;
   const perHost = engine === "k8s" ? 1 : (choice.clusters ?? 1) * (perHostOf(hosts, validators) + fullPerHost);
   const range = { min: 1, max: PORT_MAX + 1 - perHost };
@@ -139,8 +139,12 @@ export function targetOf<Name extends Target["engine"]>(
 
 function fullHostsOf(
   { closed, "full-hosts": text }: OptionValues<typeof TARGET_OPTIONS>,
-  { engine, validators }: Pick<Target, "engine" | "validators">,
+  { engine, hosts: validatorHosts, validators }: Pick<Target, "engine" | "hosts" | "validators">,
 ): readonly string[] | undefined {
+  if (text === undefined && closed === true && !validatorHosts.every(isLoopback))
+    throw usageFailure(
+      "--closed needs --full-hosts, since a full node reveals its host's address; name other hosts, or repeat --hosts to accept that",
+    );
   if (text === undefined) return undefined;
   if (closed !== true) throw usageFailure("--full-hosts needs --closed, which adds the full nodes");
   const hosts = hostsOf(text, engine, "--full-hosts");

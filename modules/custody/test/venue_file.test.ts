@@ -141,7 +141,7 @@ t.test("CU84: a watcher with a host of its own gets a full node there, and share
   t.match(JSON.parse(compose.read("y.example/f1/config.json")), { observer: true, peers: [{ validator: 0 }, { validator: 1 }] });
   t.notOk(JSON.parse(compose.read("a.example/v0/config.json")).closed);
 
-  const closed = await init("venue", text, { deploy: "systemd", closed: true });
+  const closed = await init("venue", text, { deploy: "systemd", closed: true, fullHosts: "a.example,b.example" });
   t.match(closed.read("x.example/sealstone-watcher-1.service"), "--node http://127.0.0.1:8080");
   t.same(
     JSON.parse(closed.read("x.example/f2/config.json")).peers.flatMap(({ addresses }) => addresses),

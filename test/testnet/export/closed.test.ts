@@ -29,16 +29,20 @@ t.test("TN45: systemd filters a validator's packets, and a full node's host lear
   t.equal(outside.length, 9, "the genesis, and four files of each full node");
   t.notMatch(outside.join(), /10\.0\.0\.|IPAddress/);
   t.equal(JSON.parse(files["203.0.113.1/genesis.json"]).validators.length, 2);
-  t.notMatch((await exported("systemd", "--hosts", "a.example"))["a.example/sealstone-v0.service"], /^IPAddress/m, "no names there");
+  t.notMatch(
+    (await exported("systemd", "--hosts", "a.example", "--full-hosts", "a.example"))["a.example/sealstone-v0.service"],
+    /^IPAddress/m,
+    "no names there",
+  );
 });
 
 t.test("TN45: Compose publishes a validator's peer port only for other hosts", async (t) => {
   const portsOf = (text: string) => Object.values(parse(text).services).map(({ ports }) => ports.slice(0, -1));
-  const one = await exported("compose", "--hosts", "a.example", "--validators", "2");
+  const one = await exported("compose", "--hosts", "a.example", "--full-hosts", "a.example", "--validators", "2");
   t.same(portsOf(one["a.example/compose.yaml"]), [[], [], ["4003:4003"], ["4004:4004"]]);
   const { peers, closed } = configOf(one["a.example/v0/config.json"]);
   t.same([peers[0]?.addresses, closed?.ownNodes], [["/dns/v1/tcp/4002"], ["/dns/f0/tcp/4003", "/dns/f1/tcp/4004"]]);
-  const two = await exported("compose", "--hosts", "10.0.0.1,203.0.113.2");
+  const two = await exported("compose", "--hosts", "10.0.0.1,203.0.113.2", "--full-hosts", "10.0.0.1,203.0.113.2");
   t.same(portsOf(two["10.0.0.1/compose.yaml"]), [["10.0.0.1:4001:4001"], ["4002:4002"]]);
   t.same(portsOf(two["203.0.113.2/compose.yaml"]), [["4001:4001"], ["4002:4002"]]);
 });
@@ -65,7 +69,9 @@ t.test("TN45: mistakes in the layout are refused", async (t) => {
     ["compose x --closed --hosts a --full-hosts b,c", /2 hosts for 1 full nodes/],
     ["compose x --closed --hosts a --full-hosts b:1", /--full-hosts: "b:1" is neither/],
     ["k8s x --closed --full-hosts b", /--full-hosts does not go with k8s/],
-    ["compose x --closed --hosts a --port 8079", /at least 2 apart/],
+    ["compose x --closed --hosts a", /--closed needs --full-hosts/],
+    ["systemd x --closed --hosts 127.0.0.1,10.0.0.1", /--closed needs --full-hosts/],
+    ["compose x --closed --hosts 127.0.0.1 --port 8079", /at least 2 apart/],
   ] as const;
   for (const [line, message] of cases) t.throws(() => parseExportOptions(line.split(" ")), message);
 });
