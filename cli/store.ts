@@ -55,16 +55,18 @@ export function addStore(program: Command): void {
     .option("--accept-damage", "restore even if the backup is incomplete or old blocks are damaged: requests for those will fail")
     .action((backup: string, to: string, { acceptDamage, json }: JsonChoice & { readonly acceptDamage?: boolean }) =>
       explainingErrors(backup, async () => {
-        await restoreStore(backup, to, { acceptsDamage: acceptDamage === true, databases: await databasesOfModules() }).catch(
-          (cause: unknown) => {
-            if (!(cause instanceof StoreError) || cause.code !== "corrupt") throw cause;
-            const advice = `restore another backup, or start the node with an empty data directory${acceptDamage === true ? "" : "; --accept-damage restores it if only its end is missing or old blocks are damaged"}`;
-            throw new CommandFailure("safety", `${backup} is damaged (\`store check\` says where); ${advice}`, { cause });
-          },
-        );
+        const leftOut = await restoreStore(backup, to, {
+          acceptsDamage: acceptDamage === true,
+          databases: await databasesOfModules(),
+        }).catch((cause: unknown) => {
+          if (!(cause instanceof StoreError) || cause.code !== "corrupt") throw cause;
+          const advice = `restore another backup, or start the node with an empty data directory${acceptDamage === true ? "" : "; --accept-damage restores it if only its end is missing or old blocks are damaged"}`;
+          throw new CommandFailure("safety", `${backup} is damaged (\`store check\` says where); ${advice}`, { cause });
+        });
         const { finalHeight, store: id } = inspectStore(to, { checksAll: false });
-        const text = `Restored to ${to}, up to height ${finalHeight}.\nNext: ${AFTER_RESTORE}.`;
-        printResult({ dataDirectory: to, finalHeight, store: id, next: AFTER_RESTORE }, { json, text });
+        const without = leftOut.map((name) => `\n${name} is damaged and was left out, so the history in it begins anew.`).join("");
+        const text = `Restored to ${to}, up to height ${finalHeight}.${without}\nNext: ${AFTER_RESTORE}.`;
+        printResult({ dataDirectory: to, finalHeight, store: id, leftOut, next: AFTER_RESTORE }, { json, text });
       }),
     );
 }

@@ -21,16 +21,31 @@ export function describeFile(
 }
 
 /** Throws StoreError "corrupt" for the first listed file that is missing or has changed. Backups of earlier releases have no list. */
-export function checkContents(files: Files, directory: string, { contents = [] }: StoredIdentity): void {
-  // An earlier release that opens a backup in place creates a counter, and leaves the now outdated list unchanged.
-  if (files.exists(`${directory}/counter`)) return;
-  for (const { name, size, endCrc, wholeCrc } of contents) {
-    if (!files.exists(`${directory}/${name}`)) throw incompleteError(`${name} is missing`);
-    const found = describeFile(files, { directory, name, isDatabase: wholeCrc !== undefined });
-    if (found.size !== size) throw incompleteError(`${name} has ${found.size} bytes and had ${size} when the backup was made`);
-    if (found.endCrc !== endCrc) throw incompleteError(`the end of ${name} has changed since the backup was made`);
-    if (found.wholeCrc !== wholeCrc) throw incompleteError(`${name} has changed since the backup was made`);
+export function checkContents(files: Files, directory: string, identity: StoredIdentity): void {
+  for (const listed of listedIn(files, directory, identity)) {
+    const change = findChange(files, directory, listed);
+    if (change !== undefined) throw incompleteError(change);
   }
+}
+
+/** The listed databases that are missing or have changed. Nothing would notice their wrong rows later. */
+export function damagedDatabases(files: Files, directory: string, identity: StoredIdentity): readonly string[] {
+  return listedIn(files, directory, identity)
+    .filter((listed) => listed.wholeCrc !== undefined && findChange(files, directory, listed) !== undefined)
+    .map(({ name }) => name);
+}
+
+/** An earlier release that opens a backup in place creates a counter, and leaves the now outdated list unchanged. */
+function listedIn(files: Files, directory: string, { contents = [] }: StoredIdentity): readonly ListedFile[] {
+  return files.exists(`${directory}/counter`) ? [] : contents;
+}
+
+function findChange(files: Files, directory: string, { name, size, endCrc, wholeCrc }: ListedFile): string | undefined {
+  if (!files.exists(`${directory}/${name}`)) return `${name} is missing`;
+  const found = describeFile(files, { directory, name, isDatabase: wholeCrc !== undefined });
+  if (found.size !== size) return `${name} has ${found.size} bytes and had ${size} when the backup was made`;
+  if (found.endCrc !== endCrc) return `the end of ${name} has changed since the backup was made`;
+  return found.wholeCrc === wholeCrc ? undefined : `${name} has changed since the backup was made`;
 }
 
 /** A transfer may preallocate a file, and so leave zeros after the point where it broke off. */

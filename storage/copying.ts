@@ -7,7 +7,7 @@ import { constants } from "node:fs";
 import { copyFile, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { join, resolve, sep } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { checkContents, describeFile } from "./backup_contents.ts";
+import { checkContents, damagedDatabases, describeFile } from "./backup_contents.ts";
 import { StoreError } from "./errors.ts";
 import { openFileStore } from "./file_store.ts";
 import { IDENTITY_FILE, readIdentity, writeIdentity } from "./files/identity_file.ts";
@@ -55,19 +55,24 @@ export async function copyStore(from: string, to: string, { acceptsDamage = fals
   }
 }
 
-/** Restores a store from a backup. It opens normally, and its validator follows the chain but does not sign until an operator allows it. */
+/** Restores a store from a backup. It opens normally, and its validator follows the chain but does not sign until an operator allows it.
+ *  Returns the names of the damaged databases, which it leaves out. */
 export async function restoreStore(
   copy: string,
   directory: string,
   { acceptsDamage = false, databases = [] }: CopyOptions = {},
-): Promise<void> {
+): Promise<readonly string[]> {
   // A start reads only the ends of the logs, so damage elsewhere would show much later, when other backups may be gone.
   inspectStore(copy, { checksAll: !acceptsDamage });
-  await copyStore(copy, directory, { acceptsDamage, databases });
+  const files = createRealFiles({ isReadOnly: true });
+  const listed = readIdentity(files, copy);
+  const leftOut = acceptsDamage && listed !== undefined ? damagedDatabases(files, copy, listed) : [];
+  await copyStore(copy, directory, { acceptsDamage, databases: databases.filter((name) => !leftOut.includes(name)) });
   const identity = readIdentity(createRealFiles(), directory);
   if (identity === undefined) throw noStoreError(directory);
   const store = await openFileStore({ directory, identity, acceptOldCopy: true, hasRemoteSigner: identity.signerMark !== undefined });
   await store.close();
+  return leftOut;
 }
 
 const wrongPosition = (what: string, advice: string): StoreError =>

@@ -76,7 +76,12 @@ t.test("E32: one byte of a database in a backup has changed: check and restore r
     t.throws(() => inspectStore(at("large"), { checksAll: true }), refusal);
     await t.rejects(restoreStore(at("large"), at(`refused-${offset}`), { databases: DATABASES }), refusal);
   }
+  const accepting = { databases: DATABASES, acceptsDamage: true };
+  t.same(await restoreStore(at("large"), at("damaged"), accepting), ["markets.sqlite"]);
+  t.notOk(fs.existsSync(at("damaged/markets.sqlite")), "with damage accepted, its wrong rows are not restored");
   fs.writeFileSync(at("large/markets.sqlite"), whole);
+  t.same(await restoreStore(at("large"), at("whole"), accepting), []);
+  t.ok(fs.existsSync(at("whole/markets.sqlite")));
   await restoreStore(at("large"), at("restored"), { databases: DATABASES });
   t.equal(inspectStore(at("restored"), { checksAll: true }).finalHeight, HEIGHTS);
 });
