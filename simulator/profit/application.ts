@@ -3,6 +3,7 @@
 
 import { z } from "zod";
 import { createValueSampler } from "../../chaos/modules/random_values.ts";
+import { WATCHDOG } from "../../chaos/modules/watchdog.ts";
 import type { Stream } from "../../chaos/trace/streams.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { accountAt, openApplicationChain, type TestChain } from "../../ledger/modules/test_chain.ts";
@@ -35,9 +36,9 @@ interface Hooks {
   setUp(chain: TestChain): void;
 }
 
-/** Throws CommandFailure "usage". */
+/** Throws CommandFailure "usage". It and `evaluate` throw Hang if a call of the application never returns (DM13). */
 export async function applicationTarget(path: string): Promise<SearchTarget<Step>> {
-  const { api, file, exports, state: load } = await loadApplication(path);
+  const { api, file, exports, state: load } = await loadApplication(path, { observe: WATCHDOG.observer() });
   const { state } = await load();
   const fail = (message: string, cause?: unknown) => new CommandFailure("usage", `--application ${file}: ${message}`, { cause });
   const { score, setUp = () => undefined } = exports;
@@ -66,26 +67,30 @@ export async function applicationTarget(path: string): Promise<SearchTarget<Step
     return chain;
   }
 
-  const first = open();
-  const firstScore = scoreOf(first);
+  function evaluate(plan: readonly Step[]): Evaluation {
+    const [chain, results] = [open(), [] as StepResult[]];
+    try {
+      for (const step of plan) results.push(run(chain, api, step));
+    } catch (error) {
+      return { score: Number.MAX_SAFE_INTEGER, isViolation: true, summary: messageOf(error), results };
+    }
+    const rise = riseOf({ from: firstScore, to: scoreOf(chain) });
+    return { score: rise, isViolation: rise > 0, summary: `the score ${rise < 0 ? "falls" : "rises"} by ${Math.abs(rise)}`, results };
+  }
+
+  const first = watched(open);
+  const firstScore = watched(() => scoreOf(first));
   return {
     goals: [{ name: "score", about: `no steps of ${GROUP.join(", ")} raise it` }],
     movesOf: (_, stream) => movesOf(api, stream, first),
-    evaluate(_, plan): Evaluation {
-      const [chain, results] = [open(), [] as StepResult[]];
-      try {
-        for (const step of plan) results.push(run(chain, api, step));
-      } catch (error) {
-        return { score: Number.MAX_SAFE_INTEGER, isViolation: true, summary: messageOf(error), results };
-      }
-      const rise = riseOf({ from: firstScore, to: scoreOf(chain) });
-      return { score: rise, isViolation: rise > 0, summary: `the score ${rise < 0 ? "falls" : "rises"} by ${Math.abs(rise)}`, results };
-    },
+    evaluate: (_, plan) => watched(() => evaluate(plan)),
     simpler: () => [],
     describe: (step) => ("waitMs" in step ? `${step.waitMs} ms pass` : `${step.as} sends ${step.operation} ${withNames(step.input)}`),
     mistakeOf: (step) => mistakeOf(api, step),
   };
 }
+
+const watched = <Result>(act: () => Result): Result => WATCHDOG.repeating(() => WATCHDOG.watch(act));
 
 /** Bigints are subtracted first, since rounding a score above 2^53 would hide a small rise. */
 function riseOf({ from, to }: { readonly from: Score; readonly to: Score }): number {

@@ -6,6 +6,7 @@ import path from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import t from "tap";
+import { WATCHDOG } from "../../../chaos/modules/watchdog.ts";
 import { applicationTarget } from "../../../simulator/profit/application.ts";
 
 const ROOT = path.join(import.meta.dirname, "../../..");
@@ -17,6 +18,7 @@ const cwd = t.testdir({
   "bank.mts": bank,
   "mended.mts": bank.replace("bank.pay(", `${debit} bank.pay(`),
   "large.mts": bank.replace('=> chain.balanceOf("ada")', '=> 10n ** 24n + chain.balanceOf("ada")'),
+  "endless.mts": bank.replace("bank.pay(", "for (;;); bank.pay("),
   "wrong.json": JSON.stringify({ goal: "score", revision: 1, steps: [{ as: "ada", operation: "save", input: { amount: "x" } }] }),
 });
 
@@ -39,6 +41,13 @@ t.test("X177: a score of 10^24 that rises by one unit is a violation", async (t)
   const steps = ["save", "withdraw", "withdraw"].map((operation) => ({ as: "ada", operation, input: { amount: "1" } }));
   t.match(target.evaluate("score", steps), { isViolation: true, summary: "the score rises by 1" });
   t.match(target.evaluate("score", steps.slice(0, 2)), { isViolation: false });
+});
+
+t.test("X177 DM13: a handler that never returns is a violation that names it", async (t) => {
+  WATCHDOG.limits = { processorMs: 150, deadlinesMs: [1_000, 10_000, 100_000] };
+  const target = await applicationTarget(path.join(cwd, "endless.mts"));
+  const steps = ["save", "withdraw"].map((operation) => ({ as: "ada", operation, input: { amount: "1" } }));
+  t.throws(() => target.evaluate("score", steps), { code: "safety", message: /the operation bank\.withdraw did not return/ });
 });
 
 t.test("X177: a wrong step is named", async (t) => {
