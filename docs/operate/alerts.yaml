@@ -73,6 +73,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} got another verdict on a signature from a table than from libsodium, and has turned its tables off."
           action: Read its log and "Tables for busy keys" in docs/operate/node.md before you restart it.
+      - alert: ForgeryFound
+        expr: sealstone_shared_forgery_found == 1
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} has found a forged signature in a validator's batch, and may have accepted others."
+          action: Follow "After a forgery" in docs/operate/shared-checks.md.
+      - alert: OwnNodeUnreachable
+        expr: sealstone_own_nodes - sealstone_own_nodes_connected > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} is closed, and cannot reach {{ $value }} of its own full nodes."
       - alert: ValidatorBehind
         expr: max by (job) (sealstone_final_height) - on (job) group_right () sealstone_executed_height > 100
         for: 2m

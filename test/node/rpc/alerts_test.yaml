@@ -119,6 +119,12 @@ tests:
       - { series: 'sealstone_diverged{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
       - { series: 'sealstone_signature_table_differences_total{job="sealstone",instance="well",pod="well"}', values: 0x80 }
       - { series: 'sealstone_signature_table_differences_total{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
+      - { series: 'sealstone_shared_forgery_found{job="sealstone",instance="well",pod="well"}', values: 0x80 }
+      - { series: 'sealstone_shared_forgery_found{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
+      - { series: 'sealstone_own_nodes{job="sealstone",instance="well",pod="well"}', values: 2x80 }
+      - { series: 'sealstone_own_nodes{job="sealstone",instance="ill",pod="ill"}', values: 2x80 }
+      - { series: 'sealstone_own_nodes_connected{job="sealstone",instance="well",pod="well"}', values: 2x80 }
+      - { series: 'sealstone_own_nodes_connected{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
       - { series: 'sealstone_unreachable_peers{job="sealstone",instance="well",pod="well"}', values: 0x80 }
       - { series: 'sealstone_unreachable_peers{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
       - { series: 'sealstone_lost_views{job="sealstone",instance="well",pod="well"}', values: 2x80 }
@@ -132,6 +138,8 @@ tests:
           - { labels: '{alertname="StateDiverged",instance="ill"}', value: 1 }
           - { labels: '{alertname="SignatureTablesDisagree",instance="ill"}', value: 1 }
           - { labels: '{alertname="PeerUnreachable",instance="ill"}', value: 1 }
+          - { labels: '{alertname="ForgeryFound",instance="ill"}', value: 1 }
+          - { labels: '{alertname="OwnNodeUnreachable",instance="ill"}', value: 1 }
           - { labels: '{alertname="LeadersFail",instance="ill"}', value: 1 }
   - name: a leader that most nodes find slow, and one that only a single node does
     interval: 15s

@@ -120,6 +120,8 @@ t.test("alerts and board: query only metrics that a node exports", async (t) => 
   for (const name of ["voting", "validator_voting", "median_clock_offset_seconds"]) reported.add(`sealstone_${name}`);
   // With a remote signer.
   reported.add("sealstone_signer_connected");
+  // On a closed node, and with shared checks.
+  for (const name of ["own_nodes", "own_nodes_connected", "shared_forgery_found"]) reported.add(`sealstone_${name}`);
   for (const file of ["alerts.yaml", "board.json"]) {
     const asked = new Set(readFileSync(join(OPERATE, file), "utf8").match(/\b(sealstone|process|nodejs)_[a-z_\d]+/g));
     t.ok(asked.size > 3);
@@ -145,7 +147,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 31 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 33 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });
