@@ -68,7 +68,10 @@ export async function foundVenue(file: string, chain: Pick<VenueOptions, "module
       accounts,
       programs: programs.map(({ account, isKeyless, beside, metricsPort, argumentsIn }) => ({
         account,
-        arguments: [...argumentsIn(account, chainId), ...(metricsPort === undefined ? [] : ["--metrics", `${metricsPort}`])],
+        arguments: [
+          ...withChain(argumentsIn(account, chainId), chainId),
+          ...(metricsPort === undefined ? [] : ["--metrics", `${metricsPort}`]),
+        ],
         ...(isKeyless && { isKeyless }),
         ...(beside !== undefined && { beside }),
       })),
@@ -117,6 +120,10 @@ async function readPriceFile(path: string): Promise<string> {
   throw usageFailure(`the venue file would copy ${JSON.stringify(path)} to a host, but that is no table of prices`);
 }
 
+/** CL41: a program stores a checkpoint only for a chain that it is given. */
+const withChain = (words: readonly string[], chainId: ChainId): readonly string[] =>
+  words.includes("--chain") ? words : [...words, "--chain", chainId];
+
 export const networkProgramOf = (
   { account: name, isKeyless, beside, replaysChain, metricsPort, argumentsIn }: VenueProgram,
   chainId: ChainId,
@@ -126,7 +133,7 @@ export const networkProgramOf = (
   replaysChain,
   metricsPort,
   argumentsOf: ({ folder, url, listenHost }) => [
-    ...argumentsIn(folder, chainId),
+    ...withChain(argumentsIn(folder, chainId), chainId),
     ...(metricsPort === undefined ? [] : ["--metrics", `${listenHost}:${metricsPort}`]),
     ...(isKeyless === true ? [] : ["--seed-file", `${folder}/account.seed`]),
     ...["--node", url],

@@ -5,13 +5,14 @@ import { lookup } from "node:dns/promises";
 import { resolve } from "node:path";
 import { isSettled } from "../../client/catalog.ts";
 import { orUndefined } from "../../client/markets/context.ts";
+import { readCheckpoint } from "../../client/modules/checkpoints.ts";
 import type { VenueJson } from "../../client/venue_site.ts";
 import { custody } from "../../modules/custody/client/index.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf, orFail, type TrustChoice } from "../../node/cli/client.ts";
 import { baseUrlOf, fetchAs } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
-import { withGenesisTrust } from "../../node/cli/restart.ts";
+import { withLastingTrust } from "../../node/cli/restart.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { readVenue } from "../../node/venue_file/read.ts";
@@ -82,8 +83,7 @@ async function settingsOf(options: SiteOptions): Promise<Settings> {
 
 /** LG6: what `venue.json` holds. Throws CommandFailure. */
 export async function describeVenue(settings: Settings, choice: TrustChoice): Promise<VenueJson> {
-  // CL41: it runs each day on a node of the venue, and stores no checkpoint of its own.
-  const client = clientOf(withGenesisTrust(choice)).use(custody);
+  const client = clientOf(await withLastingTrust(choice)).use(custody);
   const { chainId, genesis } = await orFail(client.chain());
   const { finalHeight, modules = [] } = await fetchAs(choice, "status", statusSchema);
   if (finalHeight === 0) throw usageFailure("nothing is final there yet: start the validators first");
@@ -94,6 +94,8 @@ export async function describeVenue(settings: Settings, choice: TrustChoice): Pr
   if (markets.length === 0) throw usageFailure("the chain has no markets: open one first, and then write its site");
   const terms = modules.includes("custody") ? await orFail(client.custody.terms()) : undefined;
   const hasMembers = await orFail(client.read(async (rpc) => orUndefined(await rpc.call(membersRoute, {})))).then(Boolean);
+  // Without --chain the node is trusted for everything.
+  const checkpointFor = () => (choice.chain === undefined ? clientCheckpoint(choice, finalHeight) : orFail(readCheckpoint(client)));
   // Anybody can register assets, and the site shows only those of the venue.
   const shown = new Set([catalog.feeAsset, terms?.asset, ...catalog.traded.map(({ asset }) => asset)]);
   return {
@@ -101,7 +103,7 @@ export async function describeVenue(settings: Settings, choice: TrustChoice): Pr
     origin: settings.url,
     colours: coloursOf(settings),
     chainId,
-    ...(hasMembers && { checkpoint: await clientCheckpoint(choice, finalHeight) }),
+    ...(hasMembers && { checkpoint: await checkpointFor() }),
     nodes: [...new Set(settings.nodes)],
     modules,
     ...(terms && {

@@ -13,7 +13,14 @@ import { createRpc, type Rpc, type RpcOptions } from "../rpc.ts";
 import { type Failure, type FailureReason, fail, unanswered } from "./failures.ts";
 import { createLimiter } from "./limiter.ts";
 
+/** Gets the genesis that a node has shown. A failure counts as that node's, and the next request asks again. */
+export type CheckpointSource = (
+  genesis: GenesisAnswer["genesis"],
+) => Promise<{ readonly ok: true; readonly checkpoint: LightClientOptions["checkpoint"] } | Failure>;
+
 export interface NodesOptions extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax"> {
+  /** CL41: chooses the checkpoint of a client that has a `chainId` and no `checkpoint`, for a program that starts before its node. */
+  readonly firstCheckpoint?: CheckpointSource | undefined;
   /** At least one. */
   readonly urls: readonly string[];
   readonly onConnected?: (node: Node) => void;
@@ -142,8 +149,10 @@ function createEndpoints(options: NodesOptions): readonly Endpoint[] {
     const chain = answer.value;
     chainId ??= chain.chainId;
     if (chain.chainId !== chainId) return fail("otherChain", `${withoutCredentials(baseUrl)} runs chain ${chain.chainId}, not ${chainId}.`);
+    const chosen = checkpoint === undefined ? await options.firstCheckpoint?.(chain.genesis) : undefined;
+    if (chosen?.ok === false) return chosen;
     const rpc = { ...plain, genesis: () => Promise.resolve(answer) };
-    const light = createNodeLightClient({ ...options, rpc, chainId, checkpoint }, knowledge);
+    const light = createNodeLightClient({ ...options, rpc, chainId, checkpoint: checkpoint ?? chosen?.checkpoint }, knowledge);
     progress = new NodeProgress(chain.genesis.parameters.heartbeatMs);
     onProgress(last, performance.now());
     const call = createRouteCaller(connection);

@@ -12,11 +12,12 @@ import type { Barrier } from "./barrier.ts";
 import { SeenHeights } from "./consistency.ts";
 import { checkKeys, inputError, show } from "./errors.ts";
 import { fail } from "./failures.ts";
-import { createNodes, type Node, type Nodes } from "./nodes.ts";
+import { createNodes, type Node, type Nodes, type NodesOptions } from "./nodes.ts";
 import { createProgressCheck } from "./progress.ts";
 
 export interface ClientOptions
   extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax">,
+    Pick<NodesOptions, "firstCheckpoint">,
     Pick<SenderOptions, "suite" | "fee" | "feeCap"> {
   /** One node or gateway, or several in the order in which they are tried. Default: the local testnet. */
   readonly url?: string | readonly string[] | undefined;
@@ -59,6 +60,7 @@ const OPTION_KEYS = [
   "chainId",
   "account",
   "checkpoint",
+  "firstCheckpoint",
   "deadlineMs",
   "requestDeadlineMs",
   "fetch",

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { type Client, ClientError, createClient, type Failure, parseId, type Receipt, type Signer } from "../../client/index.ts";
+import type { CheckpointSource } from "../../client/modules/nodes.ts";
 import { CommandFailure, type FailureCode, usageFailure } from "../command/failure.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
 import { feeCapOf } from "./fee_offer.ts";
@@ -13,6 +14,8 @@ const { suite: bls } = await loadBlsBackend();
 export interface TrustChoice extends NodeChoice {
   readonly chain?: string | undefined;
   readonly checkpoint?: string | undefined;
+  /** CL41: asked if there is no `checkpoint`. */
+  readonly firstCheckpoint?: CheckpointSource;
   /** Gets each client that is made of this choice, in order to renew its trust (CL41). */
   readonly onClient?: (client: Client) => void;
 }
@@ -42,6 +45,7 @@ export function clientOf(
     url: [choice.node, ...(choice.others ?? [])].map((node) => baseUrlOf(node)),
     chainId,
     checkpoint,
+    firstCheckpoint: choice.firstCheckpoint,
     account,
     bls,
     feeCap: feeCapOf(),

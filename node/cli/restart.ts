@@ -5,16 +5,15 @@ import { existsSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Checkpoint, type Client, ClientError, parseId } from "../../client/index.ts";
-import { withAdvice } from "../../client/modules/failures.ts";
-import { proveCheckpoint } from "../../client/proven_checkpoint.ts";
+import { type ChainId, type Client, ClientError, parseId } from "../../client/index.ts";
+import { readCheckpoint } from "../../client/modules/checkpoints.ts";
 import { RENEWAL_MS } from "../../client/validator_sets.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../command/failure.ts";
 import { pause } from "../command/pause.ts";
 import { statePath } from "../command/state_path.ts";
-import { DEV_GENESIS_TIME_MS } from "../command/testnet_registry.ts";
 import { readTextFile } from "../config/text_file.ts";
 import { clientOf, printable, type TrustChoice } from "./client.ts";
+import { firstCheckpointOf, isFixedSet, isTestnet } from "./first_checkpoint.ts";
 import { checkpointOf } from "./node_option.ts";
 import { warn } from "./outcome.ts";
 
@@ -34,24 +33,20 @@ const FIRST_SAVE_MS = 3_000;
 /** What a node causes while it catches up. */
 const STARTING = ["behind", "stale", "notCertified", "wrongEpoch", "generating", "replacedKey", "replacedValidators"];
 
-/** For a program that stores no checkpoint. Unless it is given one, it follows the validator sets from genesis. */
-export const withGenesisTrust = <Choice extends TrustChoice>(choice: Choice): Choice => ({
-  ...choice,
-  checkpoint: choice.checkpoint ?? "genesis",
-});
-
 /** For a program without a directory. It starts from the checkpoint that the user's programs have stored for this chain, and renews that
- *  through the last client that `clientOf` makes of the result. Only the very first start follows the validator sets from genesis. */
+ *  through the last client that `clientOf` makes of the result. `firstCheckpointOf` decides what the very first start trusts. */
 export async function withLastingTrust<Choice extends TrustChoice>(choice: Choice): Promise<Choice> {
-  const chainId = parseId(choice.chain ?? "");
-  if (chainId === undefined || checkpointOf(choice) === "genesis") return withGenesisTrust(choice);
+  const chainId = parseId<ChainId>(choice.chain ?? "");
+  if (chainId === undefined || checkpointOf(choice) === "genesis") return choice;
   const name = [chainId, ...(choice.checkpoint?.split(":") ?? [])].join("-");
   const storing = { ...choice, data: statePath("checkpoints", name), isUsers: true } as const;
-  const stored = async () => withGenesisTrust({ ...choice, checkpoint: (await withStoredCheckpoint(storing)).checkpoint });
+  const firstCheckpoint = firstCheckpointOf(choice, chainId);
+  const stored = async () => ({ ...choice, firstCheckpoint, checkpoint: (await withStoredCheckpoint(storing)).checkpoint });
+  const first = clientOf(await stored());
   // `keepCheckpoint` soon tries again, and reports what keeps it from storing.
-  const renewing = storeCheckpoint(clientOf(await stored()), storing, AbortSignal.timeout(FIRST_SAVE_MS));
+  const renewing = storeCheckpoint(first, storing, AbortSignal.timeout(FIRST_SAVE_MS));
   await Promise.race([Promise.allSettled([renewing]), rest(FIRST_SAVE_MS)]);
-  const clients: Client[] = [];
+  const clients = [first];
   const keeping = { log: (line: string) => warn(printable(line)), signal: new AbortController().signal };
   void rest(SAVE_RETRY_MS).then(() => keepCheckpoint(clients, storing, keeping));
   return { ...(await stored()), onClient: (client: Client) => void clients.splice(0, 1, client) };
@@ -95,19 +90,12 @@ export async function withStoredCheckpoint<Choice extends StoringChoice>(choice:
 /** `choice` is the command line's. Where validators never change it stores nothing, since a dated checkpoint would make that set expire. */
 export async function storeCheckpoint(client: Client, choice: StoringChoice, signal?: AbortSignal): Promise<void> {
   const { chainId, genesis } = await client.chain();
-  // A testnet's keys are public, and its next start has the same chain id with other epochs.
-  if (choice.isUsers && genesis.timeMs === DEV_GENESIS_TIME_MS) return;
-  const { epoch, validatorSetHash, timeMs } = await client.read<Checkpoint>(
-    async (_rpc, _call, light) => {
-      const proven = await proveCheckpoint(light);
-      return proven.ok ? proven : withAdvice(proven);
-    },
-    { signal },
-  );
+  if (choice.isUsers && isTestnet(genesis)) return;
+  const checkpoint = await readCheckpoint(client, signal);
   const isDated = choice.checkpoint?.split(":").length === 3;
   const path = join(choice.data, FILE);
-  if (genesis.members === undefined && epoch === genesis.epoch && !isDated && !existsSync(path)) return;
-  const text = `${epoch}:${validatorSetHash}:${timeMs}\n${chainId}\n${choice.checkpoint ?? ""}\n`;
+  if (isFixedSet(genesis, checkpoint) && !isDated && !existsSync(path)) return;
+  const text = `${checkpoint.epoch}:${checkpoint.validatorSetHash}:${checkpoint.timeMs}\n${chainId}\n${choice.checkpoint ?? ""}\n`;
   // Several programs may share the file.
   const draft = `${path}.${randomUUID()}`;
   await mkdir(choice.data, { recursive: true, mode: 0o700 });

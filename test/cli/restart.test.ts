@@ -9,13 +9,16 @@ import process from "node:process";
 import t from "tap";
 import { initNetwork } from "../../cli/network_init.ts";
 import { accountFromSeed, bridges, createGateway, oracles, renewCheckpoint } from "../../client/index.ts";
+import { keepTrust, readCheckpoint } from "../../client/modules/checkpoints.ts";
 import { checkIsAccount } from "../../client/rekey/deposits.ts";
 import { createSocketLink } from "../../modules/channels/client/socket_link.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf } from "../../node/cli/client.ts";
+import { firstCheckpointOf, isOwnNode } from "../../node/cli/first_checkpoint.ts";
 import { storeCheckpoint, withLastingTrust, withStoredCheckpoint } from "../../node/cli/restart.ts";
 import { findPeerFolder } from "../../node/command/peers.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
+import { DEV_GENESIS_TIME_MS } from "../../node/command/testnet_registry.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { toHex } from "../../types/bytes.ts";
 import { addToJson, jsonOf, startLocal, until } from "../released/local_nodes.ts";
@@ -110,15 +113,83 @@ t.test("CL41: a program without a directory stores a checkpoint, and then no lon
   const choice = { node: url, chain: chainId };
   const file = join(folder, "state", "sealstone", "checkpoints", chainId, "checkpoint.txt");
   // One start waits only a few seconds for its proof.
-  await until("it is stored", async () => (await withLastingTrust(choice)).checkpoint !== "genesis");
+  await until("it is stored", async () => (await withLastingTrust(choice)).checkpoint !== undefined);
   const whileDown = await withLastingTrust({ ...choice, node: `http://127.0.0.1:${towerPort}` });
   t.match(whileDown.checkpoint, new RegExp(`^${epoch}:${validatorSetHash}:\\d+$`));
   t.equal((await withLastingTrust({ ...choice, checkpoint: "genesis" })).checkpoint, "genesis");
-  t.equal((await withLastingTrust({ node: url })).checkpoint, "genesis");
+  t.same(await withLastingTrust({ node: url }), { node: url });
   writeFileSync(file, `${flagOf(11)}\n${chainId}\n`);
   const expired = clientOf(await withLastingTrust(choice));
   await t.rejects(expired.balance({ account: venue.account }), { reason: "checkpointNeeded" });
-  rmSync(file);
+  // The starts above go on renewing their file, which the later tests must not find.
+  process.env.XDG_STATE_HOME = join(folder, "later-state");
+});
+
+t.test("CL41: a first start on an old chain takes a checkpoint from the user's own node alone", async (t) => {
+  const { genesis } = await venue.chain();
+  const [foreign, down] = ["https://rpc.example", `http://127.0.0.1:${towerPort}`];
+  const firstOf = (node: string, change = {}) => firstCheckpointOf({ node }, chainId)({ ...genesis, ...change });
+  const none = { ok: true, checkpoint: undefined };
+  const { checkpoint } = await firstOf(url);
+  t.match(checkpoint, { epoch, validatorSetHash });
+  t.ok(checkpoint.timeMs > now() - DAY_MS);
+  t.strictSame(await firstOf(foreign), none);
+  t.match(await firstOf(down), { ok: false, reason: "unanswered" });
+  t.strictSame(await firstOf(down, { timeMs: now() - 9 * DAY_MS }), none, "a young genesis is enough");
+  for (const node of [url, down]) t.strictSame(await firstOf(node, { members: undefined }), none, "a fixed set does not expire");
+  t.strictSame(await firstOf(foreign, { timeMs: DEV_GENESIS_TIME_MS }), { ok: true, checkpoint: "genesis" });
+
+  const balanceAfter = (node: string) =>
+    clientOf({ node: url, chain: chainId, firstCheckpoint: firstCheckpointOf({ node }, chainId) }).balance({ account: venue.account });
+  await t.resolves(balanceAfter(url));
+  await t.rejects(balanceAfter(foreign), { reason: "checkpointNeeded" });
+
+  const own = ["127.0.0.1:8080", "localhost:8080", "http://[::1]:8080", "http://v0:8080"];
+  const others = [
+    foreign,
+    "10.0.0.1:8080",
+    "http://[2001:db8::1]",
+    "http://127.0.0.1.example",
+    "http://localhost@rpc.example",
+    "134744072",
+  ];
+  t.strictSame(
+    [...own, ...others].filter((node) => isOwnNode({ node })),
+    own,
+  );
+});
+
+t.test("CL41: a first start whose node is down does not believe all sets for as long as it runs", async (t) => {
+  const trusted = await withLastingTrust({ node: `http://127.0.0.1:${towerPort}`, chain: chainId });
+  t.equal(trusted.checkpoint, undefined);
+  await t.rejects(clientOf({ ...trusted, node: url }).balance({ account: venue.account }), { reason: "unanswered" });
+});
+
+t.test("CL41: idle clients renew their trust, also beside one whose node fails", async (t) => {
+  let aheadMs = 0;
+  const options = { chainId, checkpoint: dated(9), ageMsMax: 3 * DAY_MS, nowMs: () => now() + aheadMs };
+  const [kept, idle, failing] = [url, url, `http://127.0.0.1:${towerPort}`].map((url) => createNativeClient({ ...options, url }));
+  const ending = new AbortController();
+  const renewing = { read: (...given) => kept.read(...given).finally(() => ending.abort()) };
+  await keepTrust([failing, renewing], ending.signal, 1);
+  aheadMs = 2 * DAY_MS;
+  await t.resolves(readCheckpoint(kept));
+  await t.rejects(readCheckpoint(idle), { reason: "checkpointNeeded" });
+});
+
+t.test("CL41: the commands of a rollup and of a site store a checkpoint", async (t) => {
+  const replica = ["--seed-file", join(folder, "trader.seed"), "--data", join(folder, "replica")];
+  const stored = join(process.env.XDG_STATE_HOME, "sealstone", "checkpoints", chainId, "checkpoint.txt");
+  for (const words of [
+    ["rollup", "verify", "1", ...replica],
+    ["site", join(folder, "site"), "--url", "http://localhost:8000"],
+  ]) {
+    // The chain has no rollup, so that command ends. One start waits only a few seconds for its proof.
+    const start = () => runSealstone(...words, "--chain", chainId, "--node", url).then(() => existsSync(stored));
+    await t.resolves(until(`${words[0]} has stored one`, start));
+    rmSync(stored);
+  }
+  t.match(JSON.parse(readFileSync(join(folder, "site", "venue.json"), "utf8")).checkpoint, { epoch, validatorSetHash });
 });
 
 t.test("AK9: a chain without key changes takes a deposit for any id", (t) => t.resolves(checkIsAccount(venue, venue.account)));

@@ -61,10 +61,11 @@ function composeOf(own: readonly PlacedValidator[], parts: NetworkParts): unknow
   const image = imageOf(peers);
   const beside = programs.filter(({ node }) => own.includes(node)).map((program) => [program.name, programOf(program, image)]);
   const commands = services.filter(({ nodes }) => own.includes(nodes[0])).map((service) => [service.name, commandOf(service, image)]);
+  const all = [...own.map((placed) => [nameOfValidator(placed), serviceOf(placed, parts)]), ...commands, ...beside];
   return {
     name: "sealstone",
-    services: Object.fromEntries([...own.map((placed) => [nameOfValidator(placed), serviceOf(placed, parts)]), ...commands, ...beside]),
-    volumes: Object.fromEntries(own.map((placed) => [nameOfValidator(placed), {}])),
+    services: Object.fromEntries(all),
+    volumes: Object.fromEntries(all.map(([name]) => [name, {}])),
     // Without it a container cannot dial an IPv6 address.
     ...(usesIpv6 ? { networks: { default: { enable_ipv6: true } } } : {}),
   };
@@ -81,20 +82,23 @@ function commandOf({ name, nodes, argumentsOf }: PlacedService, image: string): 
 
 function programOf({ name, node, metricsPort, argumentsOf }: PlacedProgram, image: string): object {
   const command = argumentsOf({ folder: `${SETTINGS}/${name}`, url: urlOf(node), listenHost: "0.0.0.0" });
+  const container = containerOf({ name, image, command });
+  const environment = { ...container.environment, ...hostNamesOf(name) };
   return {
-    ...containerOf({ name, image, command }),
-    ...(metricsPort !== undefined && { ports: [`127.0.0.1:${metricsPort}:${metricsPort}`], environment: hostNamesOf(name) }),
+    ...container,
+    ...(metricsPort !== undefined && { ports: [`127.0.0.1:${metricsPort}:${metricsPort}`], environment }),
     env_file: [{ path: `./${name}/environment`, required: false }],
   };
 }
 
-/** Runs a command of `sealstone`, which sees the folder `name` alone. */
+/** Runs a command of `sealstone`, which sees the folder `name` alone. Its volume keeps its checkpoint (CL41). */
 function containerOf({ name, image, command }: { readonly name: string; readonly image: string; readonly command: readonly string[] }) {
   return {
     image,
     entrypoint: ["node", "scripts/sealstone.ts"],
     command,
-    volumes: [`./${name}:${SETTINGS}/${name}:ro`],
+    environment: { XDG_STATE_HOME: STORE },
+    volumes: [`./${name}:${SETTINGS}/${name}:ro`, `${name}:${STORE}`],
     restart: "unless-stopped",
     logging: loggingOf(),
   };

@@ -31,6 +31,8 @@ const USER = 1_000;
 const VOLUME_GIB = 20;
 /** An archive grows without limit, so its operator must extend this in time. */
 const ARCHIVE_VOLUME_GIB = 100;
+/** A checkpoint is tiny, but many storage classes have no smaller volume. */
+const PROGRAM_VOLUME_GIB = 1;
 /** The rest of the disk is for what `history` does not count: the journal, snapshots, write-ahead logs and the file system itself. */
 const HISTORY_SHARE = 0.7;
 const HISTORY_GB = Math.floor((HISTORY_SHARE * VOLUME_GIB * 2 ** 30) / 1e9);
@@ -254,7 +256,7 @@ function separationOf(program: string | undefined, { validators, programs = [], 
   return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [rule] } } };
 }
 
-/** A command of `sealstone` that keeps no data. */
+/** A command of `sealstone` that keeps only a checkpoint (CL41). */
 interface PodCommand {
   readonly name: string;
   readonly args: readonly string[];
@@ -292,9 +294,17 @@ function commandObjects({ name: own, secrets, ...command }: PodCommand, parts: N
     command: ["node", "scripts/sealstone.ts"],
     ...command,
     resources: { requests: { cpu: "100m", memory: "256Mi" } },
-    volumeMounts: [{ name: "secrets", mountPath: SECRETS, readOnly: true }],
+    env: [{ name: "XDG_STATE_HOME", value: STORE }],
+    volumeMounts: [
+      { name: "secrets", mountPath: SECRETS, readOnly: true },
+      { name: "state", mountPath: STORE },
+    ],
   };
-  const volumes = [{ name: "secrets", secret: { secretName: name, defaultMode: 0o440 } }];
+  const volumes = [
+    { name: "secrets", secret: { secretName: name, defaultMode: 0o440 } },
+    { name: "state", persistentVolumeClaim: { claimName: name } },
+  ];
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: `${PROGRAM_VOLUME_GIB}Gi` } } };
   const template = {
     metadata: { labels },
     spec: { securityContext: POD_SECURITY, containers: [container], volumes, ...separationOf(own, parts) },
@@ -304,5 +314,6 @@ function commandObjects({ name: own, secrets, ...command }: PodCommand, parts: N
   return [
     { apiVersion: "v1", kind: "Secret", metadata: { name, labels: { ...labels } }, stringData: secrets },
     { apiVersion: "apps/v1", kind: "Deployment", metadata: { name, labels: { ...labels } }, spec },
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name, labels: { ...labels } }, spec: claim },
   ];
 }

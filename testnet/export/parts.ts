@@ -40,7 +40,7 @@ export interface NetworkParts extends SignaturesChoice {
   readonly roundTripMs?: number | undefined;
 }
 
-/** A command of `sealstone` that runs beside a validator, such as a price reporter or a witness. It keeps no data. */
+/** A command of `sealstone` that runs beside a validator, such as a price reporter or a witness. It keeps only a checkpoint. */
 export interface NetworkProgram {
   /** Also that of its folder. */
   readonly name: string;
@@ -61,7 +61,7 @@ export interface PlacedProgram extends NetworkProgram {
   readonly node: PlacedValidator;
 }
 
-/** TN36: a command of `sealstone` that runs between two clusters, such as a relayer. It keeps no data. */
+/** TN36: a command of `sealstone` that runs between two clusters, such as a relayer. It keeps only a checkpoint. */
 export interface PlacedService {
   readonly name: string;
   /** The seed of its account, in hex. */

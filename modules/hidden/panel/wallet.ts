@@ -1,5 +1,6 @@
 /** Decrypts the user's account, and proves and sends its operations, in the dashboard's worker. The seed comes with each task. */
 
+import type { Node } from "../../../client/dashboard/proof/worker.ts";
 import type { Done } from "../../../client/dashboard/session.ts";
 import { createClient } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
@@ -22,9 +23,9 @@ export interface HiddenTask {
 
 export type HiddenDone = Done & { readonly account?: HiddenAccountView | undefined };
 
-export async function perform({ url, seed, pool, act }: HiddenTask, chainId: string): Promise<HiddenDone> {
+export async function perform({ url, seed, pool, act }: HiddenTask, { chainId, checkpoint }: Node): Promise<HiddenDone> {
   try {
-    const wallet = createClient({ url, chainId, account: seed, checkpoint: "genesis" }).use(hidden).hidden;
+    const wallet = createClient({ url, chainId, account: seed, checkpoint }).use(hidden).hidden;
     if (act.name === "read") return { isDone: true, text: "", account: await wallet.account(pool) };
     return { isDone: true, text: await send(wallet, pool, act) };
   } catch (error) {

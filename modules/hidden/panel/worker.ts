@@ -3,4 +3,4 @@
 import type { Tasks } from "../../../client/dashboard/proof/worker.ts";
 import type { HiddenTask } from "./wallet.ts";
 
-export const tasks: Tasks = { hidden: async (task: HiddenTask, node) => (await import("./wallet.ts")).perform(task, node.chainId) };
+export const tasks: Tasks = { hidden: async (task: HiddenTask, node) => (await import("./wallet.ts")).perform(task, node) };

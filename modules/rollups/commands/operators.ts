@@ -3,14 +3,15 @@
 import { writeFileSync } from "node:fs";
 import process from "node:process";
 import { type Command, Option } from "commander";
+import { createClient } from "../../../client/index.ts";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { readKey } from "../../../node/cli/account.ts";
-import { clientOf, orFail, printable, withTrustOptions } from "../../../node/cli/client.ts";
+import { clientOf, orFail, printable, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { type MetricsChoice, metricsOption, watchSigner } from "../../../node/cli/fee_funds/watch.ts";
 import { feeCapOf } from "../../../node/cli/fee_offer.ts";
 import { baseUrlOf, checkpointOf } from "../../../node/cli/node_option.ts";
 import { warn } from "../../../node/cli/outcome.ts";
-import { startWhenUp, withGenesisTrust } from "../../../node/cli/restart.ts";
+import { startWhenUp, withLastingTrust } from "../../../node/cli/restart.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { CommandFailure, usageFailure } from "../../../node/command/failure.ts";
@@ -77,11 +78,13 @@ async function replicaOptionsOf(text: string, choice: ReplicaChoice, role: strin
   const rollup = rollupOf(text);
   disableDebuggerSignal();
   if (choice.from !== undefined) await readSigner(choice);
+  const trusted: TrustChoice = await withLastingTrust(choice);
   return {
     rollup,
     url: [choice.node, ...(choice.alsoNode ?? [])].map((url) => baseUrlOf(url)),
     chainId: choice.chain,
-    checkpoint: checkpointOf(withGenesisTrust(choice)),
+    checkpoint: checkpointOf(trusted),
+    firstCheckpoint: trusted.firstCheckpoint,
     feeCap: feeCapOf(),
     ...(choice.from === undefined ? await presentKeyIn(choice.seedFile) : { seed: testnetSeed(Number(choice.from)) }),
     directory: choice.data ?? `rollup-${rollup}-${role}`,
@@ -131,8 +134,9 @@ async function untilSignal(service: RollupService, { supervised }: ReplicaChoice
 
 async function exit(text: string, method: string | undefined, words: readonly string[], choice: ReplicaChoice & CallChoice): Promise<void> {
   const options = await replicaOptionsOf(text, choice, "exit");
-  const methods =
-    method === undefined ? "" : methodsOf((await orFail(loadRollup(clientOf(withGenesisTrust(choice)), options.rollup))).program);
+  const { url, chainId, checkpoint, firstCheckpoint } = options;
+  const client = createClient({ url, chainId, checkpoint, firstCheckpoint });
+  const methods = method === undefined ? "" : methodsOf((await orFail(loadRollup(client, options.rollup))).program);
   const args = method === undefined ? undefined : await argumentsOf({ methods, method, words }, choice);
   const ending = new AbortController();
   const next = `go on with: sealstone rollup exit ${options.rollup}. A claim of yours is undefended until then`;

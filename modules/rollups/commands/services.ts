@@ -4,6 +4,7 @@ import { setMaxListeners } from "node:events";
 import { getHeapStatistics } from "node:v8";
 import { pause } from "../../../client/events.ts";
 import { describeUnits } from "../../../client/modules/assets.ts";
+import { keepTrust } from "../../../client/modules/checkpoints.ts";
 import { type Client, createClient } from "../../../client/modules/client.ts";
 import { checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { ClientOptions } from "../../../client/modules/session.ts";
@@ -35,7 +36,7 @@ import { NodeChain } from "./chain.ts";
 import { loadRollup, methodsOf } from "./code.ts";
 
 /** What a sequencer, a verifier and an exit need. */
-export interface ReplicaOptions extends Pick<ClientOptions, "url" | "chainId" | "checkpoint" | "feeCap" | "fetch"> {
+export interface ReplicaOptions extends Pick<ClientOptions, "url" | "chainId" | "checkpoint" | "firstCheckpoint" | "feeCap" | "fetch"> {
   readonly rollup: number;
   /** The 32-byte seed of the account that pays fees, bonds and stakes. */
   readonly seed: Uint8Array;
@@ -81,7 +82,20 @@ export interface RollupService {
   stop(): Promise<void>;
 }
 
-const KEYS = ["url", "chainId", "checkpoint", "feeCap", "fetch", "rollup", "seed", "account", "directory", "importFile", "onEvent"];
+const KEYS = [
+  "url",
+  "chainId",
+  "checkpoint",
+  "firstCheckpoint",
+  "feeCap",
+  "fetch",
+  "rollup",
+  "seed",
+  "account",
+  "directory",
+  "importFile",
+  "onEvent",
+];
 const CONNECTIONS_MAX = 512;
 /** OR34: a node of a tree takes about 265 bytes, and each of the two kinds of saved trees gets a fifth of the heap. */
 const HEAP_BYTES_PER_NODE = 5 * 265;
@@ -162,11 +176,17 @@ export type OpenReplica = Awaited<ReturnType<typeof openReplica>>;
 
 /** `client` uses all nodes. `ending` may be aborted with `{ error }`. */
 export async function openReplica(options: ReplicaOptions) {
-  const { seed, directory, importFile, onEvent: report = () => undefined, feeCap, fetch } = options;
+  const { seed, directory, importFile, onEvent: report = () => undefined, feeCap, fetch, firstCheckpoint } = options;
   if (!(seed instanceof Uint8Array) || seed.length !== 32) throw inputError("`seed` is the 32 bytes of an account's seed.");
   const [rollup, sign, urls] = [numberOf(options.rollup), createEd25519Signer(seed), [options.url ?? DEFAULT_URL].flat()];
   const signingKey = toHex<AccountId>(ed25519PublicKeyOf(seed));
-  const shared = { account: { id: options.account ?? signingKey, signingKey, sign }, bls: (await loadBlsBackend()).suite, feeCap, fetch };
+  const shared = {
+    account: { id: options.account ?? signingKey, signingKey, sign },
+    bls: (await loadBlsBackend()).suite,
+    feeCap,
+    fetch,
+    firstCheckpoint,
+  };
   const client: Client = createClient({ ...shared, url: urls, chainId: options.chainId, checkpoint: options.checkpoint });
   const [{ chainId }, { record, program }] = [await client.chain(), await loadRollup(client, rollup)];
   const checkpoint = options.checkpoint ?? (options.chainId === undefined ? "genesis" : undefined);
@@ -195,7 +215,12 @@ export async function openReplica(options: ReplicaOptions) {
   try {
     const nodesMax = Math.floor(getHeapStatistics().heap_size_limit / HEAP_BYTES_PER_NODE);
     const follower = new Follower({ machine, chain, folder, report, imported, nodesMax });
-    closers.push(() => follower.close());
+    const renewing = new AbortController();
+    void keepTrust([...new Set([client, ...clients])], renewing.signal);
+    closers.push(
+      () => follower.close(),
+      () => renewing.abort(),
+    );
     return { client, chain, follower, folder, record, sign, clock, report, ending, closers, close };
   } catch (error) {
     await close();

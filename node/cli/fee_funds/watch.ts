@@ -9,7 +9,6 @@ import type { MetricKinds } from "../../rpc/metrics/metric_kinds.ts";
 import type { AddMetrics, Listening, MetricsServer } from "../../rpc/metrics/program_server.ts";
 import { clientOf, printable, type TrustChoice } from "../client.ts";
 import { warn } from "../outcome.ts";
-import { withGenesisTrust } from "../restart.ts";
 import { readSigner, type SignerChoice } from "../testnet_account.ts";
 import { serviceFundsOf } from "./account.ts";
 import { FeeFunds, type FundsReading } from "./funds.ts";
@@ -60,9 +59,9 @@ export async function watchFeeFunds(payers: readonly (Client | FeeFunds)[], watc
   };
 }
 
-/** `watchFeeFunds` for a command whose own client is out of reach. */
+/** `watchFeeFunds` for a command whose own client is out of reach. It proves nothing, so it needs no checkpoint. */
 export const watchSigner = async (choice: TrustChoice & SignerChoice & MetricsChoice): Promise<Disposable> =>
-  watchFeeFunds([clientOf(withGenesisTrust(choice), await readSigner(choice))], choice);
+  watchFeeFunds([clientOf({ node: choice.node, chain: choice.chain }, await readSigner(choice))], choice);
 
 export function addFundsMetrics({ gauge }: MetricKinds, all: readonly FeeFunds[]): void {
   function add(name: string, help: string, pick: (reading: FundsReading, funds: FeeFunds) => number): void {

@@ -63,7 +63,7 @@ t.test("the file of init --venue gives a network with all its modules, keys and 
   t.match(await readReporterFiles({ file: path("reporter-4", "sources.json") }, {}), { symbols: ["BTC/USD"], rates: ["USDT/USD"] });
   t.match(
     describeNetwork(network, { directory: "net" }),
-    "feed report net/reporter-2/sources.json --metrics 9482 --seed-file net/reporter-2/account.seed --node http://127.0.0.1:8081",
+    `feed report net/reporter-2/sources.json --chain ${network.chainId} --metrics 9482 --seed-file net/reporter-2/account.seed --node http://127.0.0.1:8081`,
   );
 });
 

@@ -7,6 +7,7 @@ import { delimiter, join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
+import { isOwnNode } from "../../../node/cli/first_checkpoint.ts";
 import { PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { configSchema } from "../../../node/config/config.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
@@ -175,7 +176,7 @@ t.test("all engines: a reporter finds its files where they are mounted, and asks
   for (const { logging } of Object.values(services))
     t.same(logging, { driver: "local", options: { "max-size": "20m", "max-file": "5" } }, "Docker rotates the log");
   t.equal(services["reporter-2"].command.join(" "), argumentsIn("/etc/sealstone/reporter-2", "http://v1:8080"));
-  t.same(services["reporter-2"].volumes, ["./reporter-2:/etc/sealstone/reporter-2:ro"]);
+  t.equal(services["reporter-2"].volumes[0], "./reporter-2:/etc/sealstone/reporter-2:ro");
 
   const [secret, { spec }] = parseAllDocuments(fileOf(kubernetesFiles, "reporter-2.yaml", { programs })).map((each) => each.toJS());
   const { containers, volumes } = spec.template.spec;
@@ -187,6 +188,20 @@ t.test("all engines: a reporter finds its files where they are mounted, and asks
     argumentsIn(containers[0].volumeMounts[0].mountPath, `http://${service.toJS().metadata.name}:8080`),
   );
   t.equal(volumes[0].secret.secretName, secret.metadata.name);
+});
+
+t.test("CL41: a program's checkpoint outlives its container, and its node counts as its own", async (t) => {
+  const given = { programs: programs.map((program) => ({ ...program, metricsPort: 9_481 })) };
+  const { services, volumes } = parse(fileOf(composeFiles, "b/compose.yaml", given));
+  const { environment, volumes: mounts, command } = services["reporter-2"];
+  t.same([mounts[1], Object.keys(volumes)], [`reporter-2:${environment.XDG_STATE_HOME}`, ["v1", "reporter-2"]]);
+
+  const [, { spec }, claim] = parseAllDocuments(fileOf(kubernetesFiles, "reporter-2.yaml", given)).map((each) => each.toJS());
+  const [{ env, volumeMounts, args }] = spec.template.spec.containers;
+  const mount = volumeMounts.find(({ mountPath }) => mountPath === env.find(({ name }) => name === "XDG_STATE_HOME").value);
+  const volume = spec.template.spec.volumes.find(({ name }) => name === mount.name);
+  t.same([claim.kind, claim.metadata.name], ["PersistentVolumeClaim", volume.persistentVolumeClaim.claimName]);
+  for (const words of [command, args]) t.ok(isOwnNode({ node: words.at(-1) }), words.at(-1));
 });
 
 t.test("all engines: provide the optional peers of the chain, and mention none without", async (t) => {
