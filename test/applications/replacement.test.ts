@@ -136,6 +136,17 @@ tap.test("UP19: a dropped version stays, and the chain replays after the correct
   }
 });
 
+tap.test("UP19: a dropped version that was corrected in place changes the root at once, and no later plan hides that", async (test) => {
+  const [dropped, corrected] = [next(LONGER), next({ ...MIGRATED, activate: copyAll })];
+  const [chain, replaying] = [openAt(5, dropped), openAt(5, corrected)];
+  const isAgreed = () => chain.ledger.root === replaying.ledger.root;
+  test.ok(isAgreed());
+  test.strictSame([chain.upgrade(plannedModuleOf(dropped)), replaying.upgrade(plannedModuleOf(dropped))], [false, true]);
+  test.notOk(isAgreed());
+  for (const each of [chain, replaying]) each.upgrade(plannedModuleOf(dropped));
+  test.notOk(isAgreed());
+});
+
 tap.test("UP19: a version replaces only its previous", async (test) => {
   const second = next({});
   const [skipping, following] = [next({ version: 3, dropped: second }), next({ version: 3, previous: second })];
