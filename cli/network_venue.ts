@@ -120,7 +120,8 @@ async function readPriceFile(path: string): Promise<string> {
   throw usageFailure(`the venue file would copy ${JSON.stringify(path)} to a host, but that is no table of prices`);
 }
 
-/** CL41: a program stores a checkpoint only for a chain that it is given. */
+/** CL41: a program stores a checkpoint only for a chain that it is given. It is added here because `argumentsIn` is part of the founding
+ *  fingerprint (VF9), which operators with different releases compare. */
 const withChain = (words: readonly string[], chainId: ChainId): readonly string[] =>
   words.includes("--chain") ? words : [...words, "--chain", chainId];
 
