@@ -114,6 +114,20 @@ t.test("a validator with replicas", async (t) => {
     t.equal(await open(t, { name: "home", account: 1, machine: listMachine({ texts: ["a"], cursor }) }).submit("b"), "1:b");
   });
 
+  await t.test("SM2: a replica that restarts with other writers stops, and a cursor of release 0.7.0 takes the present ones", async (t) => {
+    const first = open(t, { name: "listed", writers: [ids[0], ids[1]] });
+    await first.submit("a");
+    await first.stop();
+    const restart = (writers, cursor = first.disk.cursor) =>
+      open(t, { name: "listed", writers, machine: listMachine({ texts: ["a"], cursor }) });
+    const refused = { reason: "unreadable", message: /`writers` differs/ };
+    for (const writers of [[ids[0]], ids.slice(0, 3), "anybody"]) t.match(await restart(writers).end, refused);
+    t.equal(await restart([ids[1], ids[0].toUpperCase(), ids[1]]).submit("b"), "1:b");
+    const earlier = restart([ids[0]], first.disk.cursor.replace(/,"writersHash":"\w+"/, ""));
+    t.equal(await earlier.submit("c"), "2:c");
+    t.match(await restart([ids[0], ids[1]], earlier.disk.cursor).end, refused);
+  });
+
   await t.test("SM9: create refuses a namespace that a member has opened for itself alone", async (t) => {
     await connect(1).namespace.open({ name: "taken", writer: ids[1] });
     for (const options of [{}, { account: 1 }, { writers: "anybody" }])

@@ -3,8 +3,9 @@
 import type { Client } from "../../../../client/modules/client.ts";
 import { checkKeys, inputError, show } from "../../../../client/modules/errors.ts";
 import { idOf } from "../../../../client/modules/session.ts";
+import { dataHashOf } from "../../crypto/namespace_log.ts";
 import { type NamespaceClient, namespace } from "../index.ts";
-import { nameOf } from "../input.ts";
+import { bytesOf, nameOf } from "../input.ts";
 import type { ReplicateOptions, StateMachine } from "./interface.ts";
 import { type Digests, NAMED_REPLICAS_MAX } from "./position.ts";
 
@@ -14,6 +15,8 @@ export interface Context {
   readonly machine: StateMachine;
   /** Undefined: anybody. */
   readonly writers: ReadonlySet<string> | undefined;
+  /** It depends neither on the order of the list nor on repetitions. */
+  readonly writersHash: string;
   isWriter(account: string): boolean;
   readonly create: boolean;
   readonly digests: Digests | undefined;
@@ -44,6 +47,7 @@ export function contextOf(options: ReplicateOptions): Context {
     name: nameOf(options.name),
     machine,
     writers,
+    writersHash: dataHashOf(bytesOf(writers === undefined ? "anybody" : [...writers].sort().join())),
     isWriter: (account) => writers?.has(account) ?? true,
     create,
     digests: digestsOf(options, writers),

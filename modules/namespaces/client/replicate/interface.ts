@@ -41,8 +41,8 @@ export interface ReplicateOptions<Result = unknown> {
   /** The namespace. */
   readonly name: string;
   readonly machine: StateMachine<Result>;
-  /** The accounts whose entries are applied; all others are skipped. It must be the same at every replica, and must never change. To
-   *  change writers, give "anybody" and let the machine check `sender`. */
+  /** The accounts whose entries are applied; all others are skipped. It must be the same at every replica. One that starts with
+   *  another list than before ends as unreadable. To change writers, give "anybody" and let the machine check `sender`. */
   readonly writers: readonly string[] | "anybody";
   /** Opens the namespace if the chain lacks it, for the chain's deposit. Without that the replica ends as unreadable, as it does if
    *  somebody has opened the namespace for a single account and so locks other writers out. Default: false. */
@@ -83,7 +83,7 @@ export interface Replica<Result = unknown> {
  *  - resultLost: a retry found it applied, but its result is gone.
  *  - unavailable: a barrier did not complete.
  *
- *  Of a replica that has ended: stopped, machineFailed, diverged, pruned, and unreadable for a wrong cursor, chain or namespace. */
+ *  Of a replica that has ended: stopped, machineFailed, diverged, pruned, and unreadable for a wrong cursor, chain, namespace or `writers`. */
 export type ReplicaErrorReason =
   | "notAppended"
   | "busy"

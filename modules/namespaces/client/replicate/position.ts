@@ -14,6 +14,8 @@ export interface Position {
   readonly checkpoint: Checkpoint | undefined;
   /** The chain on which `height` counts. A cursor need not name it. */
   readonly chainId?: string | undefined;
+  /** The hash of the `writers` whose entries the machine has got. Cursors of release 0.7.0 lack it. */
+  readonly writersHash?: string | undefined;
 }
 
 /** The latest point at which replicas compare their states. */
@@ -51,6 +53,7 @@ const stored = t.object({
     t.object({ frame: t.u64, period: t.u64, entries: t.u64, own: t.nullable(t.hash), same: reporters, other: reporters, agreed: t.u64 }),
   ),
   chainId: t.optional(t.hash),
+  writersHash: t.optional(t.hash),
 });
 
 export const cursorOf = (position: Position): string =>

@@ -112,7 +112,7 @@ export class Reader {
   }
 
   async #restore(): Promise<void> {
-    const { machine, digests } = this.#context;
+    const { machine, digests, writersHash } = this.#context;
     const cursor = await this.#call("cursor()", () => machine.cursor());
     const position = cursor === undefined ? START : positionOf(cursor);
     if (position === undefined)
@@ -120,6 +120,12 @@ export class Reader {
         "unreadable",
         `The machine's cursor() must return what apply() has stored, or undefined, not ${show(cursor)}.`,
       );
+    if ((position.writersHash ?? writersHash) !== writersHash) {
+      const message =
+        "`writers` differs from the list with which the machine's state was built, so this replica would diverge from the others. " +
+        "Give that list again. Another list needs an empty database at every replica.";
+      throw new ReplicaError("unreadable", message);
+    }
     this.position = digests === undefined ? { ...position, checkpoint: undefined } : position;
     await this.#takeDigest();
   }
@@ -147,7 +153,7 @@ export class Reader {
   }
 
   async #catchUp(minHeight: number): Promise<void> {
-    const { client, name, isWriter, digests, ending } = this.#context;
+    const { client, name, isWriter, writersHash, digests, ending } = this.#context;
     let next = this.position;
     let batch = emptyBatch();
     for await (const entry of client.namespace.follow(name, { after: next.after, isLive: false, minHeight, signal: ending.signal })) {
@@ -161,7 +167,7 @@ export class Reader {
         batch.bytes += OVERHEAD_BYTES * frame.entries.length;
       }
       batch.bytes += OVERHEAD_BYTES + entry.data.length;
-      next = { ...advance(next, entry, frame, digests), chainId: this.#chainId };
+      next = { ...advance(next, entry, frame, digests), chainId: this.#chainId, writersHash };
       if (batch.bytes < BATCH_BYTES_MAX && next.checkpoint?.own !== null) continue;
       await this.#apply(batch, next);
       next = this.position;
