@@ -134,7 +134,7 @@ export const nodeLacks = (answer: Outcome): boolean => refusalIn(answer)?.code =
 /** Any 404, also that of a gateway or a proxy. It is only a reason to ask in another way. */
 export const isUnavailable = (answer: Outcome): boolean => refusalIn(answer)?.httpStatus === 404;
 
-/** RFC 9110, 15.5.9: a busy server, also a node's own, sends a bare 408 if it has not read the request in time. */
+/** RFC 9110, 15.5.9: a busy server sends a 408 if it has not read the request in time. That of a proxy has no error body. */
 export const isPassingStatus = (httpStatus: number): boolean => httpStatus >= 500 || httpStatus === 429 || httpStatus === 408;
 
 /** How long the node asked the caller to wait, or 0 if it did not say. */

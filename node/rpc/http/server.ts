@@ -16,6 +16,7 @@ import { allowSharedCaching } from "../../feed/routes.ts";
 import { limitConnections } from "./connections.ts";
 import { failureResponse, type RpcFailure } from "./errors.ts";
 import { whyForeignHost } from "./host_check.ts";
+import { answerUnreadRequests } from "./unread_requests.ts";
 
 export interface RpcServerOptions {
   readonly app: Hono;
@@ -109,6 +110,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   });
   server.timeout = STALLED_MS_MAX;
   keepAccepting(server);
+  answerUnreadRequests(server);
   const connections = limitConnections(server, options.connectionsMax);
   sockets.on("connection", (_, { socket, url }) => (url === FEED_PATH ? connections.exempt(socket) : connections.keep(socket)));
   return {

@@ -1,11 +1,13 @@
 /** The RPC against a fake node: every response and every error, by request and response without a socket, and once over HTTP. */
 
 import { once } from "node:events";
+import { createServer } from "node:http";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import type { SubmitResult } from "../../../node/ingress/refusals.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
+import { answerUnreadRequests } from "../../../node/rpc/http/unread_requests.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { Refusal } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -243,6 +245,23 @@ t.test("createRpcApp: a handler that throws, 500 without its text; too many requ
   t.equal((await call(app, "/v1/status")).status, 200, "and the place is free again");
 });
 
+t.test("answerUnreadRequests: a request that stalls or is no HTTP gets an error body", async (t) => {
+  const server = createServer({ headersTimeout: 200, requestTimeout: 200, connectionsCheckingInterval: 20 });
+  answerUnreadRequests(server);
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => void server.close());
+  for (const [sent, status, error] of [
+    ["GET / HTTP/1.1\r\n", "408", { code: "requestTimeout", canRetry: true }],
+    ["POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nx", "408", { code: "requestTimeout", canRetry: true }],
+    ["hello\r\n\r\n", "400", { code: "badRequest", canRetry: false }],
+  ]) {
+    const socket = connect(server.address().port, "127.0.0.1");
+    socket.write(sent);
+    const [head, body] = (await Array.fromAsync(socket)).join("").split("\r\n\r\n");
+    t.match([head.split(" ")[1], JSON.parse(body)], [status, { error }]);
+  }
+});
+
 t.test("startRpcServer: over HTTP, answers, refuses long headers and large bodies, names a taken port", async (t) => {
   const app = appOf();
   const server = await startRpcServer({ app, host: "127.0.0.1", port: 0, origins: [], connectionsMax: 10 });
@@ -255,7 +274,7 @@ t.test("startRpcServer: over HTTP, answers, refuses long headers and large bodie
   await large.arrayBuffer();
   const headers = await fetch(`${server.url}/v1/status`, { headers: { "x-long": "x".repeat(20_000) } });
   t.equal(headers.status, 431);
-  await headers.arrayBuffer();
+  t.match(await headers.json(), { error: { code: "tooLarge", canRetry: false } });
   const port = Number(new URL(server.url).port);
   await t.rejects(startRpcServer({ app, host: "127.0.0.1", port, origins: [], connectionsMax: 10 }), {
     message: /rpc\.port \d+ on 127\.0\.0\.1 is in use/,
