@@ -8,6 +8,7 @@ import { FanOut, type FanOutLimits } from "../../types/feed/fan_out.ts";
 import { HEAD_TOPIC, KEEP_ALIVE_MS } from "../../types/feed/messages.ts";
 import { ROUND_MS } from "../../types/feed/topics.ts";
 import type { ServiceContext } from "../modules/service.ts";
+import type { RpcFailure } from "../rpc/http/errors.ts";
 import { type Reading, TopicReads } from "./topic_reads.ts";
 
 export interface FeedOptions extends Pick<ServiceContext, "certified"> {
@@ -92,7 +93,10 @@ export class NodeFeed {
     const response = await this.#respond?.(new Request(`http://feed${topic}`));
     if (response === undefined || response.status === 503) return "busy";
     if (response.status === 200) return (await response.json()) as Reading;
-    return response.status === 404 ? null : "refused";
+    if (response.status !== 404) return "refused";
+    // CL51: null means that the chain lacks the thing. What only this node lacks is polled, perhaps at another node.
+    const { error } = (await response.json()) as { readonly error: RpcFailure };
+    return error.code === "moduleInactive" || (error.missing ?? "route") !== "route" ? null : "refused";
   }
 
   /** PF9: pages verify this header. It is in memory on this thread, unlike the store's newest block. */

@@ -10,6 +10,7 @@ import { FeedClient } from "../../../client/feed/feed_client.ts";
 import { createClient, createGateway, margin, markets } from "../../../client/index.ts";
 import { NodeFeed } from "../../../node/feed/feed.ts";
 import { serveFeed } from "../../../node/feed/routes.ts";
+import { absent, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { mountRoutes } from "../../../node/rpc/http/serve.ts";
 import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { CORES_VARIABLE } from "../../../node/threads/count.ts";
@@ -107,7 +108,10 @@ async function serveBareFeed(ends: DisposableStack) {
   const ledger = { height: 10 };
   const feed = new NodeFeed({ ledger, certified: () => undefined, limits: FEED_LIMITS });
   const app = new Hono().get("/v1/status", (context) => context.json({ executedHeight: ledger.height }));
+  app.get("/v1/accounts/:id/agents", () => failureResponse(absent("markets", "this chain has no markets", "")));
+  app.get("/v1/accounts/:id/orders", () => failureResponse(notFound("this node keeps no history", "")));
   mountRoutes(app, [serveFeed({ feed })]);
+  feed.readFrom(app.fetch);
   const server = await startRpcServer({ app, host: "127.0.0.1", port: 0, origins: [], connectionsMax: 4 });
   ends.defer(() => void server.stop());
   return { ...server, ledger, feed };
@@ -121,6 +125,15 @@ t.test("PF7: pages take no connection from the RPC", async (t) => {
     await until(() => page.head);
   }
   t.same([feed.fanOut.size.connections, (await fetch(`${url}/v1/status`)).status], [8, 200]);
+});
+
+t.test("PF1, CL51: what the chain lacks is null, and what only the node lacks has to be polled", async (t) => {
+  using ends = new DisposableStack();
+  const { url } = await serveBareFeed(ends);
+  const account = `/v1/accounts/${"ab".repeat(32)}`;
+  const page = openPage(url, { agents: `${account}/agents`, orders: `${account}/orders?subaccount=0&count=50` }, ends);
+  await until(() => "agents" in page && "orders" in page);
+  t.strictSame(page, { agents: null, orders: undefined });
 });
 
 t.test("PF10: a gateway leaves a node that stands still, and one that ends", async (t) => {
