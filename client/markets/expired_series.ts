@@ -5,9 +5,12 @@ import { margin } from "../../modules/margin/api.ts";
 import { options as api } from "../../modules/options/api.ts";
 import { type Catalog, formatPrice, formatSize, isSettled, type MarketInfo, seriesOf } from "../catalog.ts";
 import type { Client } from "../modules/client.ts";
+import { unlessUnserved } from "../modules/errors.ts";
+
+const UNREAD = "The terms of a settled market could not be read";
 
 /** Adds these markets where the catalog lacks their terms, from the events of their settlement. One whose event the node no longer has is
- *  "market 7" and counts in lots and ticks. */
+ *  "market 7" and counts in lots and ticks. Throws ClientError if the node could not be asked. */
 export async function withExpiredSeries(client: Client, catalog: Catalog, numbers: readonly number[]): Promise<Catalog> {
   const listed = new Map(catalog.markets.map((each) => [each.market, each]));
   const contract = catalog.markets.find(({ isContract }) => isContract);
@@ -19,7 +22,7 @@ export async function withExpiredSeries(client: Client, catalog: Catalog, number
     // A node writes a block's events after its state has forgotten the series.
     minHeight ??= (await client.read((rpc) => rpc.status())).executedHeight;
     const read = await client.use(api).options.events.seriesSettled({ where: { market }, count: 1 }, { minHeight });
-    const terms = read.ok ? read.value.events[0]?.fields : undefined;
+    const terms = unlessUnserved(read, UNREAD)?.value.events[0]?.fields;
     const perpetual = await withEarlierTerms(client, listed, { market: terms?.perpetual ?? market, minHeight });
     listed.set(market, terms && perpetual ? seriesOf(perpetual, terms) : (perpetual ?? known ?? unnamed(contract, market)));
   }
@@ -35,7 +38,7 @@ async function withEarlierTerms(
   const known = listed.get(market);
   if (known === undefined || !isSettled(known)) return known;
   const read = await client.use(margin).margin.events.tickSet({ where: { market }, count: 1 }, { minHeight });
-  const change = read.ok ? read.value.events[0]?.fields : undefined;
+  const change = unlessUnserved(read, UNREAD)?.value.events[0]?.fields;
   if (change === undefined || change.successor <= market) return known;
   const successor = await withEarlierTerms(client, listed, { market: change.successor, minHeight });
   if (successor === undefined || isSettled(successor)) return known;

@@ -3,6 +3,7 @@
 import type { Height } from "../../types/ids.ts";
 import { meantHint } from "../../types/near.ts";
 import type { OperationCodeName, TransactionCodeName } from "../../types/transactions/result_codes.ts";
+import { isUnavailable } from "../http.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { Failure, FailureReason } from "./failures.ts";
 import type { OperationResult, ProvableReceipt, Receipt, WaitOptions } from "./interface.ts";
@@ -90,6 +91,13 @@ export function orThrow<Success extends { readonly ok: true }>(
   if (result.ok) return result;
   const cause = "failure" in result ? result.failure : result.cause;
   throw new ClientError(`${what} (${result.reason}). ${result.advice}`, { type, reason: result.reason, advice: result.advice, cause });
+}
+
+/** CL51: for a read of a module that the caller can do without. Undefined if the chain lacks the module in a version that has it, or no
+ *  node serves it. Throws ClientError for any other failure, such as a node that is down. */
+export function unlessUnserved<Success extends { readonly ok: true }>(result: Success | Failure, what: string): Success | undefined {
+  const isUnserved = !result.ok && (result.reason === "moduleInactive" || result.reason === "otherDeclaration" || isUnavailable(result));
+  return isUnserved ? undefined : orThrow(result, { what });
 }
 
 /** `subject` names the transaction, as in "The payment of 5 USD to ab12cd34…". */

@@ -2,7 +2,7 @@
 
 import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "../../../client/modules/amounts.ts";
 import type { Client } from "../../../client/modules/client.ts";
-import { inputError, show } from "../../../client/modules/errors.ts";
+import { inputError, show, unlessUnserved } from "../../../client/modules/errors.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { channels as api, type ChannelRecord } from "../api.ts";
 import type { ChannelAmounts } from "../crypto/channel_state.ts";
@@ -79,9 +79,9 @@ export async function viewOf(client: Client, channel: number, record: ChannelRec
   return { channel, client: record.client, provider, phase, periodMs, version, held: await sharesOf(client, record) };
 }
 
-/** Undefined if no node has the event. */
+/** Undefined if no node has the event. Throws ClientError if none could be asked. */
 export async function outcomeOf(client: Client, channel: number, minHeight: number): Promise<ChannelOutcome | undefined> {
   const page = await client.use(api).channels.events.settled({ where: { channel }, count: 1 }, { minHeight });
-  const fields = page.ok ? page.value.events[0]?.fields : undefined;
+  const fields = unlessUnserved(page, `Channel ${channel} is not open, and its outcome could not be read`)?.value.events[0]?.fields;
   return fields && { version: fields.version, ...(await sharesOf(client, fields)) };
 }

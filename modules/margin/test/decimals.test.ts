@@ -2,6 +2,8 @@
 
 import t from "tap";
 import { catalogOf, findMarket, formatPrice, parseSize } from "../../../client/catalog.ts";
+import { withExpiredSeries } from "../../../client/markets/expired_series.ts";
+import { fail, unanswered } from "../../../client/modules/failures.ts";
 import { decodeMarketOperation, encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { triggerOf } from "../client/terms.ts";
 import { listingOf, termsOf } from "../client/venue.ts";
@@ -128,4 +130,15 @@ t.test("describeNotices: an order that liquidates is not shown as a trade", asyn
       "9  1970-01-01T00:00:00Z  deleveraged: sold 0.1 BTC-PERP at 5",
     ],
   );
+});
+
+t.test("CL51: a settled market counts in lots only if no node has its event, and not if none could be asked", async (t) => {
+  const catalog = { markets: [{ market: 1, isContract: true, base: {}, quote: {} }] };
+  function nameAfter(failure) {
+    const options = { events: { seriesSettled: async () => failure } };
+    return withExpiredSeries({ read: async () => ({ executedHeight: 5 }), use: () => ({ options }) }, catalog, [7]);
+  }
+  const noHistory = unanswered({ type: "refused", httpStatus: 404, code: "notFound", message: "", advice: "" });
+  for (const failure of [noHistory, fail("moduleInactive")]) t.equal((await nameAfter(failure)).markets[1].symbol, "market 7");
+  await t.rejects(nameAfter(unanswered({ type: "deadline", deadlineMs: 5 })), { reason: "unanswered" });
 });

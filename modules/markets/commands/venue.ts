@@ -3,6 +3,7 @@
 import type { MarketView } from "../../../client/index.ts";
 import type { Auctions } from "../../../client/markets/venue.ts";
 import { marketViewOf } from "../../../client/markets/views.ts";
+import { unlessUnserved } from "../../../client/modules/errors.ts";
 import { warnOfCoarseTick } from "../../../node/cli/coarse_tick.ts";
 import { type InputOf, integer, required } from "../../../node/cli/command_input.ts";
 import type { CommandTable } from "../../../node/cli/commands.ts";
@@ -84,8 +85,8 @@ const auctionsOf = ({ batchMs, auctionIn }: InputOf<typeof AUCTIONS>): Auctions 
 
 /** The client for an operation of the venue. Where that must be announced (X64), the failure names the command for it. */
 async function direct(client: ReturnType<typeof readerOf>, announced: "market" | "state" | "asset") {
-  const keys = await client.use(venueApi).venue.status({});
-  if (keys.ok && keys.value !== undefined && (keys.value.threshold > 1 || keys.value.delayMs > 0))
+  const keys = unlessUnserved(await client.use(venueApi).venue.status({}), "The venue's keys could not be read")?.value;
+  if (keys !== undefined && (keys.threshold > 1 || keys.delayMs > 0))
     throw usageFailure(`this venue's operations need an announcement; make it with: sealstone venue announce ${announced}`);
   return client.markets;
 }

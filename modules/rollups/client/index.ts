@@ -113,7 +113,7 @@ async function create(
   const events = await raw.events.created({ height: receipt.height, where: { creator: client.account as string }, count: 100 });
   const created = events.ok ? events.value.events.find(({ transaction }) => transaction === receipt.hash) : undefined;
   if (created !== undefined) return { ...receipt, rollup: created.fields.rollup };
-  const advice = "The node keeps no events. Find its number with: sealstone rollup show";
+  const advice = "No node has shown its event. Find its number with: sealstone rollup show";
   throw new ClientError(`The rollup was created in block ${receipt.height}. ${advice}`, {
     type: "executed",
     reason: "noHistory",
