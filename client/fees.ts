@@ -47,6 +47,8 @@ export interface OfferRequest extends FeeOptions {
   readonly provenPrices?: PerDimension | undefined;
   /** Of gas slots that the caller has chosen, and that joined orders need (OL16). The default cap of a sealed offer allows for it. */
   readonly addedGas?: number | undefined;
+  /** CL20: adds a random amount to an advised offer of the kind "open". */
+  readonly isSpread?: boolean | undefined;
   /** An open offer that was too low. */
   readonly refused?: bigint | undefined;
 }
@@ -62,6 +64,8 @@ const CAP_GAS_PER_SLOT = 16;
 const { place, quote: quoteKind, cancel, cancelAll } = MARKET_OPERATION_KINDS;
 const PADDED_KINDS: readonly number[] = [OPERATION_KINDS.transfer, place, quoteKind, cancel, cancelAll];
 const OFFER_END = 2n ** 64n;
+/** CL20: the random part of an offer is at most the balance divided by this, so that a full window of transactions is still covered. */
+const SPREAD_BALANCE_DIVISOR = 1_024n;
 const NO_FLOORS = /* @__PURE__ */ perDimension(() => 0);
 
 const min = (left: bigint, right: bigint): bigint => (left < right ? left : right);
@@ -87,7 +91,9 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   const quoted = quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices;
   const needed = cost(perDimension((dimension) => Math.max(quoted[dimension], floors[dimension])));
   if (needed > cap) return "feeAboveCap";
-  if (quote === undefined || kind === "urgent") return needed;
+  const spread = (offer: bigint): bigint =>
+    request.isSpread === true && kind === "open" ? offer + randomUpTo(min(cap - offer, (available ?? 0n) / SPREAD_BALANCE_DIVISOR)) : offer;
+  if (quote === undefined || kind === "urgent") return spread(needed);
   // An open transaction pays only what is due, so after a refusal it can afford to double.
   const open = max(2n * (refused ?? 0n), cost(quote.advised));
   // A sealed offer is never raised, and its quote may be a second old. So it looks a third of the way further, from 0.5 s towards 4 s.
@@ -95,8 +101,11 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   const advised = kind === "sealed" ? near + max(0n, open - near) / 3n : open;
   // FE3: the sender must have its whole offer, and may have other transactions waiting.
   const affordable = available === undefined || available < 0n ? advised : min(advised, available / 4n);
-  return min(cap, max(needed, affordable));
+  return spread(min(cap, max(needed, affordable)));
 }
+
+/** It is also below 2^16, however high a caller's own cap is. */
+const randomUpTo = (most: bigint): bigint => BigInt(crypto.getRandomValues(new Uint16Array(1))[0] as number) % (max(0n, most) + 1n);
 
 /** X28: the weights that a padded fee must not tell apart. With declared gas, paying for the heaviest operation would multiply the fee of
  *  every order, so it hides only which of these kinds a slot has. */

@@ -1,6 +1,6 @@
 /** A user's account: an Ed25519 key pair, identified by its first public key. The seed stays in memory and is never exposed. */
 
-import { ed25519PublicKeyOf } from "../crypto/ed25519_noble.ts";
+import { ed25519PublicKeyOf, hedgedSignerOf } from "../crypto/ed25519_noble.ts";
 import { hedgeOf } from "../crypto/sealing/hedge.ts";
 import { fromHex, toHex } from "../types/bytes.ts";
 import { type AccountId, parseHash } from "../types/ids.ts";
@@ -21,11 +21,25 @@ export interface Account {
 
 const SEED_BYTES = 32;
 
+/** Keyed by the function, so that a copy of an account with a `sign` of the caller's own is never bypassed. */
+const hedgedForms = new WeakMap<object, Account["sign"]>();
+
+/** CL20: the account with signatures that differ each time. Undefined unless its `sign` is that of `accountFromSeed`. */
+export function withRandomSignatures<Given extends { readonly sign: object }>(account: Given): Given | undefined {
+  const sign = hedgedForms.get(account.sign);
+  return sign && { ...account, sign };
+}
+
 /** The account of a 32-byte seed (RFC 8032 private key); undefined for another length. */
 export function accountFromSeed(seed: Uint8Array): Account | undefined {
   if (seed.length !== SEED_BYTES) return undefined;
   const own = new Uint8Array(seed);
-  return { id: toHex<AccountId>(ed25519PublicKeyOf(own)), sign: signerOfSeed(own), hedge: hedgeOf(own) };
+  const sign = signerOfSeed(own);
+  hedgedForms.set(
+    sign,
+    hedgedSignerOf(own, (length) => crypto.getRandomValues(new Uint8Array(length))),
+  );
+  return { id: toHex<AccountId>(ed25519PublicKeyOf(own)), sign, hedge: hedgeOf(own) };
 }
 
 /** A seed, and the account for which it signs. Without `account`, the seed's public key is the id. */

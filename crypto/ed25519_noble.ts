@@ -17,7 +17,7 @@ export const verifyEd25519: VerifyEd25519 = (publicKey, message, signature) => {
   const key = parsePoint(publicKey);
   if (key === undefined) return false;
   const nonce = signature.subarray(0, 32);
-  const challenge = littleEndianToBigint(sha512(concatBytes([nonce, publicKey, message]))) % Point.Fn.ORDER;
+  const challenge = hashToScalar([nonce, publicKey, message]);
   const response = littleEndianToBigint(signature.subarray(32));
   const expected = Point.BASE.multiplyUnsafe(response).subtract(key.multiplyUnsafe(challenge));
   return bytesEqual(expected.toBytes(), nonce);
@@ -27,6 +27,21 @@ export const verifyEd25519: VerifyEd25519 = (publicKey, message, signature) => {
 export function signEd25519(seed: Uint8Array, message: Uint8Array): Uint8Array {
   assert(seed.length === ED25519_SEED_BYTES, "an Ed25519 seed is 32 bytes");
   return ed25519.sign(message, seed);
+}
+
+/** Returns a function that signs as in RFC 8032 §5.1.6, but with 32 random bytes in front of what is hashed for the nonce. Every verifier
+ *  accepts such a signature, and no two are equal. The nonce still depends on the key and the message, so a broken generator only makes
+ *  the signatures deterministic again. */
+export function hedgedSignerOf(seed: Uint8Array, randomBytes: (length: number) => Uint8Array): (message: Uint8Array) => Uint8Array {
+  assert(seed.length === ED25519_SEED_BYTES, "an Ed25519 seed is 32 bytes");
+  let key: ReturnType<typeof ed25519.utils.getExtendedPublicKey> | undefined;
+  return (message) => {
+    key ??= ed25519.utils.getExtendedPublicKey(seed);
+    const secret = hashToScalar([randomBytes(32), key.prefix, message]);
+    const nonce = Point.BASE.multiply(secret).toBytes();
+    const challenge = hashToScalar([nonce, key.pointBytes, message]);
+    return concatBytes([nonce, Point.Fn.toBytes(Point.Fn.create(secret + challenge * key.scalar))]);
+  };
 }
 
 export function ed25519PublicKeyOf(seed: Uint8Array): Uint8Array {
@@ -57,6 +72,8 @@ function parsePoint(bytes: Uint8Array): typeof Point.BASE | undefined {
     return undefined;
   }
 }
+
+const hashToScalar = (parts: readonly Uint8Array[]): bigint => littleEndianToBigint(sha512(concatBytes(parts))) % Point.Fn.ORDER;
 
 function littleEndianToBigint(bytes: Uint8Array): bigint {
   let value = 0n;

@@ -229,7 +229,7 @@ async function draftAt(
   return fail("unknownSender", draft.own.lease === undefined ? advice : `${advice} ${UNSHOWN_ADVICE}`);
 }
 
-/** CL20: equal open transactions with the same nonce and expiry are the same bytes, and the receipt of one would pass for both. */
+/** CL20: a random expiry tells equal open transactions apart also where their signatures are deterministic. */
 const defaultLifetime = (isSealed: boolean): number =>
   EXPIRES_AFTER + (isSealed ? 0 : (crypto.getRandomValues(new Uint8Array(1))[0] as number));
 

@@ -2,7 +2,7 @@
 
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fetch } from "../http.ts";
-import { accountOfRecoveryKey, parseId, parseRecoveryKey } from "../keys.ts";
+import { accountOfRecoveryKey, parseId, parseRecoveryKey, withRandomSignatures } from "../keys.ts";
 import type { LightClientOptions } from "../light_client.ts";
 import { SEND_DEADLINE_MS, type SenderOptions } from "../sender.ts";
 import { type Signer, signatureOf } from "../signer.ts";
@@ -131,7 +131,9 @@ export function signerOf(account: ClientOptions["account"]): Session["signer"] {
   if (typeof account === "object" && account !== null && "sign" in account) {
     const signingKey = account.signingKey === undefined ? undefined : idOf(account.signingKey, "account.signingKey");
     const { hedge, earlierKeys } = account;
-    return { id: idOf(account.id, "account.id"), signingKey, earlierKeys, hedge, sign: (message) => signatureOf(account, message) };
+    // CL20: the SDK recognizes a key that it holds by its function. Any other may need its `this`.
+    const sign: Signer["sign"] = withRandomSignatures(account) === undefined ? (message) => signatureOf(account, message) : account.sign;
+    return { id: idOf(account.id, "account.id"), signingKey, earlierKeys, hedge, sign };
   }
   const key = typeof account === "string" ? parseRecoveryKey(account) : { seed: account };
   const signer = key?.seed instanceof Uint8Array ? accountOfRecoveryKey(key) : undefined;

@@ -1,7 +1,9 @@
 /** What the manual promises about a payment's secrecy and its failures, against a real validator. */
 
 import t from "tap";
+import { envelopeOf } from "../../client/follow.ts";
 import { accountFromSeed, createClient, generateSeed } from "../../client/index.ts";
+import { releaseNonce } from "../../client/nonces.ts";
 import { toHex } from "../../types/bytes.ts";
 import { startShopChain } from "../support/shop_chain.ts";
 
@@ -72,3 +74,37 @@ t.test(
     t.not(value.code, 0);
   },
 );
+
+t.test("CL20: equal open payments differ, also if a node repeats its responses to a program that has just started", async (t) => {
+  const responses = new Map<string, Response>();
+  async function repeating(address, init) {
+    if (!responses.has(address)) responses.set(address, await fetch(address, init));
+    return responses.get(address).clone();
+  }
+  /** What 16 runs of a program sign. They have the same nonce and expiry. */
+  async function signedBy(account, terms) {
+    const signed = [];
+    function onSigned({ hash, bytes }): never {
+      signed.push({ hash, bytes, ...envelopeOf(bytes) });
+      releaseNonce(alice.id, envelopeOf(bytes).nonce);
+      throw new Error("the program ends");
+    }
+    const program = createClient({ ...PATIENT, fetch: repeating, account });
+    const payment = { to: bob.id, amount: 1n, sealed: false, expiresAfter: 1_000, onSigned, ...terms };
+    for (let run = 0; run < 16; run++) await t.rejects(program.pay(payment), /program ends/);
+    return signed;
+  }
+  const countOf = (signed, field) => new Set(signed.map((each) => each[field])).size;
+  const own = await signedBy(alice, {});
+  t.same(
+    ["hash", "nonce", "expiryHeight", "feeMax"].map((field) => countOf(own, field)),
+    [16, 1, 1, 1],
+    "by the signature alone",
+  );
+  const wallet = { id: alice.id, sign: async (message) => alice.sign(message) };
+  const offered = await signedBy(wallet, { feeCap: 5_000n });
+  t.ok(countOf(offered, "feeMax") > 8 && offered.every(({ feeMax }) => feeMax >= own[0].feeMax && feeMax <= 5_000n));
+  t.equal(countOf(await signedBy(wallet, { fee: 50n }), "feeMax"), 1, "a fixed fee stays");
+  t.equal((await client.resume(own[0].bytes)).hash, own[0].hash);
+  t.match(await node.rpc.submit(own[1].bytes), { ok: false, failure: { code: /^nonce/ } }, "the equal payment is another transaction");
+});

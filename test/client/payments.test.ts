@@ -4,7 +4,6 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { envelopeOf } from "../../client/follow.ts";
 import {
   accountFromSeed,
   ClientError,
@@ -16,7 +15,6 @@ import {
   registerAsset,
   transfer,
 } from "../../client/index.ts";
-import { releaseNonce } from "../../client/nonces.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
 import { FEE_ASSET, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
@@ -211,22 +209,6 @@ t.test("CL17: a gateway that says it is busy may have passed the transaction on"
   const error = await errorOf(gateway.pay({ to, open: true, amount: 5n, sealed: false }));
   await until("it is executed", async () => (await unitsOf(to)) === 5n);
   t.type(error.mayHappenUntil, "number");
-});
-
-t.test("CL20: equal open payments differ, also if a node repeats its responses to a program that has just started", async (t) => {
-  const responses = new Map<string, Response>();
-  const repeating = behind(async (path, ask) => {
-    if (!responses.has(path)) responses.set(path, await ask());
-    return responses.get(path).clone();
-  });
-  const hashes = new Set<string>();
-  function onSigned({ hash, bytes }): never {
-    hashes.add(hash);
-    releaseNonce(alice.id, envelopeOf(bytes).nonce);
-    throw new Error("the program ends");
-  }
-  for (let run = 0; run < 8; run++) await t.rejects(repeating.pay({ to: bob.id, amount: 1n, sealed: false, onSigned }), /program ends/);
-  t.ok(hashes.size > 1);
 });
 
 t.test("CL18: a node cannot pass off a failure as a success, invent a result, or talk the client out of sealing", async (t) => {

@@ -14,12 +14,15 @@ import {
   setAgent,
   submitAndFollow,
 } from "../../client/index.ts";
+import { withRandomSignatures } from "../../client/keys.ts";
 import { BUSY_SIGNATURES } from "../../client/runtime_ed25519.ts";
 import { signatureOf } from "../../client/signer.ts";
 import { signEd25519 } from "../../crypto/ed25519_noble.ts";
+import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
+import { fromHex } from "../../types/bytes.ts";
 import { Epoch, ZERO_HASH } from "../../types/ids.ts";
 import { ANY_STORE } from "../../types/members/members.ts";
 import { sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
@@ -145,6 +148,14 @@ t.test("CL25: createTrader: the next order asks nothing before it is submitted, 
 t.test("CL27: accountFromSeed: the runtime gives the signatures of @noble/curves", async (t) => {
   for (const message of [new Uint8Array(0), new Uint8Array(300).fill(9)])
     t.strictSame(account.sign(message), signEd25519(new Uint8Array(32).fill(3), message));
+});
+
+t.test("CL20: random signatures differ and pass libsodium, and a caller's own `sign` is never bypassed", async (t) => {
+  const message = new Uint8Array(300).fill(9);
+  const signatures = Array.from({ length: 64 }, () => withRandomSignatures(account).sign(message));
+  t.equal(new Set(signatures.map(String)).size, 64);
+  t.ok(signatures.every((signature) => verifyEd25519(fromHex(account.id), message, signature)));
+  t.equal(withRandomSignatures({ ...account, sign: (each) => account.sign(each) }), undefined);
 });
 
 t.test("CL27: a busy key moves to libsodium, and its signatures stay the same", async (t) => {

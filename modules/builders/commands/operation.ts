@@ -4,7 +4,7 @@
 import type { AccountStatus, ExecutedStatus, NodeStatus } from "../../../client/answers.ts";
 import type { FollowOptions, FollowResult, Outlook } from "../../../client/follow.ts";
 import type { RpcFailure } from "../../../client/http.ts";
-import type { Account } from "../../../client/keys.ts";
+import { type Account, withRandomSignatures } from "../../../client/keys.ts";
 import { type NonceWindow, takeNonce } from "../../../client/nonces.ts";
 import { followOffers } from "../../../client/offers.ts";
 import { type PreparedTransaction, signOpen } from "../../../client/open.ts";
@@ -67,7 +67,13 @@ export async function runBuilderOperation(
   requireFeasible(given, { ...at, feeMax });
   if (name === "register") await requireRecipient(given, at);
   const nonce = takeNonce(account.id, at.nonces);
-  const terms = { account, chainId: chainIdOf(genesis), nonce, expiryHeight: Height.plus(at.height, EXPIRY_HEIGHTS), operations };
+  const terms = {
+    account: withRandomSignatures(account) ?? account,
+    chainId: chainIdOf(genesis),
+    nonce,
+    expiryHeight: Height.plus(at.height, EXPIRY_HEIGHTS),
+    operations,
+  };
   function sign(offer: bigint): PreparedTransaction {
     const signed = signOpen({ ...terms, feeMax: offer });
     if (!signed.ok) throw usageFailure(`the ${name} cannot be encoded (${signed.reason}); check --bond`);

@@ -4,7 +4,7 @@
 
 import { existsSync } from "node:fs";
 import process from "node:process";
-import type { Account } from "../../../client/index.ts";
+import { type Account, withRandomSignatures } from "../../../client/keys.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../../crypto/key_file.ts";
@@ -300,9 +300,10 @@ async function send(
   const isRegistration = operation.type === "register";
   refuseIf(whyNoSender({ owner: owner.id, available: account.available, isIssuer, fee, isRegistration }, members));
   const envelope = nextEnvelope(account, finalHeight);
+  const signer = withRandomSignatures(owner) ?? owner;
   function sign(feeMax: bigint) {
     const request = { chainId, sender: owner.signingKey ?? owner.id, feeMax, operation, ...envelope };
-    const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
+    const bytes = signedMemberRequestCodec.encode({ request, signature: signer.sign(memberRequestSigningBytes(request)) });
     return { hash: hashTransaction(bytes), bytes };
   }
   const { transaction, raise } = risingOffers(rpc, { request: priced, first: fee, sign });
