@@ -202,17 +202,16 @@ function templateOf(file: string | undefined, issuer: AccountId, known: KnownRul
   return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { ...known, complete, isLatest: true });
 }
 
-/** Turns sealing on, and gives a template without assets a fee asset and markets. Markets begin in their latest version.
+/** Gives a template without assets a fee asset and markets. Markets begin in their latest version.
  *  What is malformed is left for the schema to report. */
 function withDefaults(json: unknown, issuer: AccountId): unknown {
   if (!isRecord(json) || json.application === "null") return json;
-  const { parameters: given = {} } = json;
-  if (!isRecord(given)) return json;
-  const parameters = { sealingSuite: SEALING_SUITES.tdh2Ristretto255, ...given };
+  const { parameters = {} } = json;
+  if (!isRecord(parameters)) return json;
   const version = marketsApi.legacy.versionLatest;
   const markets = isRecord(json.markets) ? { markets: { version, ...json.markets } } : {};
-  if (json.assets !== undefined) return { ...json, ...markets, parameters };
-  const { feeAsset = 1 } = given;
+  if (json.assets !== undefined) return { ...json, ...markets };
+  const { feeAsset = 1 } = parameters;
   const assets = [{ asset: feeAsset, symbol: "USD", decimals: 6, issuer }];
   return { markets: { venue: issuer, version }, ...json, ...markets, assets, parameters: { ...parameters, feeAsset } };
 }

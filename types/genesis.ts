@@ -189,7 +189,7 @@ export const laterGenesisCodec: Codec<Genesis> = defineCodec({
 });
 
 /** Can these parameters be encoded? Format 3 has no fields for what came after rules 1. */
-export function areParametersOfOneFormat(parameters: ChainParameters): boolean {
+export function areParametersOfOneFormat(parameters: Omit<ChainParameters, "sealingSuite">): boolean {
   const { rules, accountDeposit, assetDeposit, feeBurnPercent } = parameters;
   return rules !== FIRST_RULES || (accountDeposit === 0n && assetDeposit === 0n && feeBurnPercent === 0);
 }

@@ -81,7 +81,7 @@ export const parameterFields = {
   feePerTransaction: uint32.describe("The fee of a transaction, in the smallest unit of the fee asset."),
   feePerOperation: uint32.describe("The additional fee of each operation, in the same unit."),
   sealingSuite: integer(0, 1).describe(
-    "1 enables the encrypted mempool (sealed transactions), and 0 disables it. A template with `markets` has 1 by default.",
+    "1 enables the encrypted mempool (sealed transactions), and 0 disables it. The application `null` has 0.",
   ),
   keygenWindowMs: integer(100, 3_600_000).describe("How long the DKG waits for unresponsive validators, in block time."),
   builderBondMin: amount.describe("The minimum bond of a builder. 0 disables builders."),

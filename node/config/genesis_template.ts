@@ -44,7 +44,11 @@ export const genesisTemplateSchema = strict({
   timeMs: timeMs.optional(),
   parameters: strict({ ...parameterFields, ...laterParameterFields })
     .partial()
-    .transform((chosen) => ({ ...(chosen.rules === FIRST_RULES ? FIRST_CHAIN : DEFAULT_PARAMETERS), ...definedOf(chosen) }))
+    .transform((chosen) => ({
+      ...(chosen.rules === FIRST_RULES ? FIRST_CHAIN : DEFAULT_PARAMETERS),
+      ...definedOf(chosen),
+      sealingSuite: chosen.sealingSuite,
+    }))
     .refine(deltaRule, deltaError)
     .refine(areParametersOfOneFormat, formatError)
     .prefault({}),
@@ -62,7 +66,10 @@ export const genesisTemplateSchema = strict({
     .transform(planFromJson)
     .optional()
     .describe("The earlier form of `modules`: a plan as in a genesis, or the JSON of a whole plan file."),
-}).transform((template, context) => {
+}).transform((given, context) => {
+  // Orders can be front-run without the encrypted mempool, which only a ledger can have.
+  const { sealingSuite = given.application === "ledger" ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none } = given.parameters;
+  const template = { ...given, parameters: { ...given.parameters, sealingSuite } };
   const { assets: _assets, balances: _balances, registrar: _registrar, markets: _markets, plan: _plan, ...rest } = template;
   return { ...rest, ...resolveVenue(template, context) };
 });
@@ -74,7 +81,8 @@ interface TemplateContext {
   readonly modules?: readonly PlannableEntry[];
   /** May add defaults to the JSON before it is validated. */
   readonly complete?: (json: unknown) => unknown;
-  /** UP17: modules without a version get the latest of the revision. By default they do, unless the revision has earlier defaults. */
+  /** UP17: modules without a version get the latest of the revision, and the encrypted mempool is on. By default that is so, unless the
+   *  revision has earlier defaults. */
   readonly isLatest?: boolean;
   /** The chosen one, which limits the latest versions. */
   readonly revision?: number | undefined;
@@ -87,7 +95,7 @@ export async function readTemplate(
   { modules = [], complete = (json) => json, revision, isLatest = !hasEarlierDefaults(revision) }: TemplateContext = {},
 ): Promise<GenesisTemplate> {
   const json = await readLargeJsonFile(path, "template", z.unknown(), warn);
-  const parse = (given: unknown) => genesisTemplateSchema.safeParse(complete(given));
+  const parse = (given: unknown) => genesisTemplateSchema.safeParse(complete(isLatest ? given : withoutSealing(given)));
   const failureOf = (error: Parameters<typeof describeIssues>[0]) =>
     usageFailure(`template ${path} has mistakes:\n${describeIssues(error).join("\n")}`);
   function namesWithoutPlan({ plan: _, ...rest }: Readonly<Record<string, unknown>>) {
@@ -131,12 +139,11 @@ export async function readTemplate(
   return template;
 }
 
-/** Orders can be front-run without the encrypted mempool, so a template with markets has it unless it says otherwise. What is malformed
- *  is left for the schema to report. */
-export function withSealedOrders(json: unknown): unknown {
-  if (!isRecord(json) || json.markets === undefined) return json;
+/** UP17: `genesis` of release 0.7.0 left the encrypted mempool off. What is malformed is left for the schema to report. */
+function withoutSealing(json: unknown): unknown {
+  if (!isRecord(json)) return json;
   const { parameters = {} } = json;
-  return isRecord(parameters) ? { ...json, parameters: { sealingSuite: SEALING_SUITES.tdh2Ristretto255, ...parameters } } : json;
+  return isRecord(parameters) ? { ...json, parameters: { sealingSuite: SEALING_SUITES.none, ...parameters } } : json;
 }
 
 /** What the template itself has decided: the modules of its `plan`, and whether `markets` names a version. */

@@ -24,8 +24,7 @@ import { REVISION_OPTION, revisionChoiceOf } from "../command/revision_option.ts
 import { readConfig } from "../config/config.ts";
 import type { ValidatorJson } from "../config/genesis_file.ts";
 import { readGenesis, validatorSchema, writeGenesis } from "../config/genesis_file.ts";
-import { hasEarlierDefaults } from "../config/genesis_revision.ts";
-import { genesisTemplateSchema, readTemplate, withSealedOrders } from "../config/genesis_template.ts";
+import { genesisTemplateSchema, readTemplate } from "../config/genesis_template.ts";
 import { readJsonFile, type Warn } from "../config/json_file.ts";
 import { newKeys, writeKeyFile } from "../config/key_store.ts";
 import { readPassphrase } from "../config/passphrase.ts";
@@ -99,7 +98,7 @@ export const GENESIS_OPTIONS = {
     type: "string",
     value: "FILE",
     about:
-      'a JSON file with the assets, balances and parameters of the chain. With "markets" or "parameters": { "sealingSuite": 1 } it has the encrypted mempool, which needs validators of equal weight',
+      'a JSON file with the assets, balances and parameters of the chain. The encrypted mempool needs validators of equal weight, and "parameters": { "sealingSuite": 0 } turns it off',
   },
   application: { ...APPLICATION_OPTION, about: "the code of your own application, which the chain runs from its first block" },
   ...FINALITY_OPTION,
@@ -260,7 +259,7 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const { template: templateFile, "from-store": configFile, application: applicationFile } = values;
   if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
   const modules = await withApplication(builtIn, applicationFile);
-  const known = { modules, revision: chosen.revision, ...(hasEarlierDefaults(chosen.revision) ? {} : { complete: withSealedOrders }) };
+  const known = { modules, revision: chosen.revision };
   const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn, known);
   const validators: ValidatorJson[] = [];
   for (const file of words) validators.push(await readValidator(file, warn));

@@ -64,18 +64,33 @@ t.test("RV1: genesis begins with the latest revision, and warns if --revision or
   t.match(await make(ledger, "--revision", `${LATEST + 1}`), /--revision must be a whole number from 0 to/);
 });
 
+t.test("UP17: genesis turns the encrypted mempool on for a ledger, unless the template or --revision 4 says otherwise", async (t) => {
+  const [out, validator] = [join(folder, "sealing.json"), await makeKeys(folder, "v2")];
+  const assets = [{ asset: 0, decimals: 6, issuer: "ab".repeat(32) }];
+  for (const [template, more, expected] of [
+    [{ assets }, [], 1],
+    [{ assets, parameters: { heartbeatMs: 50 } }, ["--revision", "5"], 1],
+    [{ assets, parameters: { sealingSuite: 0 } }, [], 0],
+    [{ application: "null" }, [], 0],
+    [{ assets }, ["--revision", "4"], 0],
+    [{ assets, parameters: { sealingSuite: 1 } }, ["--revision", "0"], 1],
+  ]) {
+    const args = ["genesis", "--name", "n", "--out", out, "--template", write("chosen.json", JSON.stringify(template)), ...more, validator];
+    const { code } = await said(() => runCommandLine(args, { modules: MODULES }));
+    t.same([code, (await readGenesis(out)).parameters.sealingSuite], [0, expected], JSON.stringify([template, more]));
+  }
+});
+
 t.test("UP17: genesis gives every module its latest version, and --revision 4 gives the versions of release 0.7.0", async (t) => {
   const [out, validator, account] = [join(folder, "versions.json"), await makeKeys(folder, "v1"), "ab".repeat(32)];
-  async function genesisOf(template, ...more) {
+  async function versionsOf(template, ...more) {
     const file = write("venue.json", JSON.stringify({ assets: [{ asset: 0, decimals: 6, issuer: account }], ...template }));
     const args = ["genesis", "--name", "n", "--out", out, "--template", file, ...more, validator];
     const { code, text } = await said(() => runCommandLine(args, { modules: MODULES }));
-    t.equal(code, 0, text);
-    return readGenesis(out);
+    if (code !== 0) return text;
+    const nameOf = (id) => MODULES.find(({ api }) => api.id === id).api.name;
+    return (await readGenesis(out)).plan.modules.map(({ id, version }) => `${nameOf(id)} ${version}`).join(", ");
   }
-  const nameOf = (id) => MODULES.find(({ api }) => api.id === id).api.name;
-  const versionsOf = async (...given) =>
-    (await genesisOf(...given)).plan.modules.map(({ id, version }) => `${nameOf(id)} ${version}`).join(", ");
   const latest = (name) => `${name} ${MODULES.findLast(({ api }) => api.name === name).api.version}`;
   const markets = { venue: "cd".repeat(32) };
   const signed = { ...markets, signers: { keys: [account, markets.venue], threshold: 2, guardian: account } };
@@ -96,10 +111,6 @@ t.test("UP17: genesis gives every module its latest version, and --revision 4 gi
     t.equal(await versionsOf(template), [today, `revision ${LATEST}`].filter(Boolean).join(", "));
     t.equal(await versionsOf(template, "--revision", "4"), repeated);
   }
-  const suiteOf = async (...given) => (await genesisOf(...given)).parameters.sealingSuite;
-  const chosen = { markets, parameters: { sealingSuite: 0 } };
-  const suites = [await suiteOf({ markets }), await suiteOf(chosen), await suiteOf({}), await suiteOf({ markets }, "--revision", "4")];
-  t.strictSame(suites, [1, 0, 0, 0], "a chain with markets encrypts orders by default");
 });
 
 t.test("RV1, E16: a successor chain can raise the revision that it inherits, and cannot lower it", async (t) => {
