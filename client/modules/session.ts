@@ -2,7 +2,7 @@
 
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fetch } from "../http.ts";
-import { accountOfRecoveryKey, parseId, parseRecoveryKey } from "../keys.ts";
+import { accountOfRecoveryKey, parseId, parseRecoveryKey, withRandomSignatures } from "../keys.ts";
 import type { LightClientOptions } from "../light_client.ts";
 import { SEND_DEADLINE_MS, type SenderOptions } from "../sender.ts";
 import { type Signer, signatureOf } from "../signer.ts";
@@ -12,11 +12,12 @@ import type { Barrier } from "./barrier.ts";
 import { SeenHeights } from "./consistency.ts";
 import { checkKeys, inputError, show } from "./errors.ts";
 import { fail } from "./failures.ts";
-import { createNodes, type Node, type Nodes } from "./nodes.ts";
+import { createNodes, type Node, type Nodes, type NodesOptions } from "./nodes.ts";
 import { createProgressCheck } from "./progress.ts";
 
 export interface ClientOptions
   extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax">,
+    Pick<NodesOptions, "firstCheckpoint">,
     Pick<SenderOptions, "suite" | "fee" | "feeCap"> {
   /** One node or gateway, or several in the order in which they are tried. Default: the local testnet. */
   readonly url?: string | readonly string[] | undefined;
@@ -55,6 +56,7 @@ const OPTION_KEYS = [
   "chainId",
   "account",
   "checkpoint",
+  "firstCheckpoint",
   "deadlineMs",
   "requestDeadlineMs",
   "fetch",
@@ -116,7 +118,9 @@ export function signerOf(account: ClientOptions["account"]): Session["signer"] {
   if (typeof account === "object" && account !== null && "sign" in account) {
     const signingKey = account.signingKey === undefined ? undefined : idOf(account.signingKey, "account.signingKey");
     const { hedge, earlierKeys } = account;
-    return { id: idOf(account.id, "account.id"), signingKey, earlierKeys, hedge, sign: (message) => signatureOf(account, message) };
+    // CL20: the SDK recognizes a key that it holds by its function. Any other may need its `this`.
+    const sign: Signer["sign"] = withRandomSignatures(account) === undefined ? (message) => signatureOf(account, message) : account.sign;
+    return { id: idOf(account.id, "account.id"), signingKey, earlierKeys, hedge, sign };
   }
   const key = typeof account === "string" ? parseRecoveryKey(account) : { seed: account };
   const signer = key?.seed instanceof Uint8Array ? accountOfRecoveryKey(key) : undefined;

@@ -6,6 +6,7 @@ import { type Client, createClient } from "../../client/modules/client.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 import type { Failure } from "../../client/modules/failures.ts";
 import type { Receipt } from "../../client/modules/interface.ts";
+import type { CheckpointSource } from "../../client/modules/nodes.ts";
 import type { Signer } from "../../client/signer.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { CommandFailure, type FailureCode, usageFailure } from "../failure.ts";
@@ -18,6 +19,8 @@ const { suite: bls } = await loadBlsBackend();
 export interface TrustChoice extends NodeChoice {
   readonly chain?: string | undefined;
   readonly checkpoint?: string | undefined;
+  /** CL41: asked if there is no `checkpoint`. */
+  readonly firstCheckpoint?: CheckpointSource;
   /** Gets each client that is made of this choice, in order to renew its trust (CL41). */
   readonly onClient?: (client: Client) => void;
 }
@@ -47,6 +50,7 @@ export function clientOf(
     url: [choice.node, ...(choice.others ?? [])].map((node) => baseUrlOf(node)),
     chainId,
     checkpoint,
+    firstCheckpoint: choice.firstCheckpoint,
     account,
     bls,
     feeCap: feeCapOf(),

@@ -98,7 +98,7 @@ export const GENESIS_OPTIONS = {
     type: "string",
     value: "FILE",
     about:
-      'a JSON file with the assets, balances and parameters of the chain. "parameters": { "sealingSuite": 1 } turns on the encrypted mempool, which needs validators of equal weight',
+      'a JSON file with the assets, balances and parameters of the chain. The encrypted mempool needs validators of equal weight, and "parameters": { "sealingSuite": 0 } turns it off',
   },
   application: { ...APPLICATION_OPTION, about: "the code of your own application, which the chain runs from its first block" },
   ...FINALITY_OPTION,

@@ -5,12 +5,13 @@ import { lookup } from "node:dns/promises";
 import { resolve } from "node:path";
 import { clientCheckpoint } from "../../../cli/checkpoint.ts";
 import { isSettled } from "../../../client/catalog.ts";
+import { readCheckpoint } from "../../../client/modules/checkpoints.ts";
 import { usageFailure } from "../../../command/failure.ts";
 import { type JsonChoice, printResult } from "../../../command/result.ts";
 import { clientOf, orFail, type TrustChoice } from "../../../command/sdk/client.ts";
 import { baseUrlOf, fetchAs } from "../../../command/sdk/node_option.ts";
 import { warn } from "../../../command/sdk/outcome.ts";
-import { withGenesisTrust } from "../../../command/sdk/restart.ts";
+import { withLastingTrust } from "../../../command/sdk/restart.ts";
 import { MODULES } from "../../../modules/index.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { membersRoute } from "../../../types/members/routes.ts";
@@ -82,8 +83,7 @@ async function settingsOf(options: SiteOptions): Promise<Settings> {
 
 /** LG6: what `venue.json` holds. Throws CommandFailure. */
 export async function describeVenue(settings: Settings, choice: TrustChoice): Promise<VenueJson> {
-  // CL41: it runs each day on a node of the venue, and stores no checkpoint of its own.
-  const client = clientOf(withGenesisTrust(choice)).use(custody);
+  const client = clientOf(await withLastingTrust(choice)).use(custody);
   const { chainId, genesis } = await orFail(client.chain());
   const { finalHeight, modules = [] } = await fetchAs(choice, "status", statusSchema);
   if (finalHeight === 0) throw usageFailure("nothing is final there yet: start the validators first");
@@ -94,6 +94,8 @@ export async function describeVenue(settings: Settings, choice: TrustChoice): Pr
   if (markets.length === 0) throw usageFailure("the chain has no markets: open one first, and then write its site");
   const terms = modules.includes("custody") ? await orFail(client.custody.terms()) : undefined;
   const hasMembers = await orFail(client.read(async (rpc) => orUndefined(await rpc.call(membersRoute, {})))).then(Boolean);
+  // Without --chain the node is trusted for everything.
+  const checkpointFor = () => (choice.chain === undefined ? clientCheckpoint(choice, finalHeight) : orFail(readCheckpoint(client)));
   // Anybody can register assets, and the site shows only those of the venue.
   const shown = new Set([catalog.feeAsset, terms?.asset, ...catalog.traded.map(({ asset }) => asset)]);
   return {
@@ -101,7 +103,7 @@ export async function describeVenue(settings: Settings, choice: TrustChoice): Pr
     origin: settings.url,
     colours: coloursOf(settings),
     chainId,
-    ...(hasMembers && { checkpoint: await clientCheckpoint(choice, finalHeight) }),
+    ...(hasMembers && { checkpoint: await checkpointFor() }),
     nodes: [...new Set(settings.nodes)],
     modules,
     ...(terms && {

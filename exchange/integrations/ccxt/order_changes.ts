@@ -6,7 +6,7 @@ import { atTurnEnd } from "../../../client/submissions.ts";
 import { InputError } from "../../../client/units.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
-import { provenLimit } from "../../client/markets/proven_marks.ts";
+import { provenPrice } from "../../client/markets/proven_marks.ts";
 import { FOR_AMENDING, hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
 import type { Placed, Terms } from "../../modules/margin/client/order_terms.ts";
 import { PendingEntries } from "../../modules/margin/client/pending_entries.ts";
@@ -330,9 +330,9 @@ async function prepareOrder(connection: Connection, placing: Placing): Promise<P
     connection.markets.bestPrices(market.market),
     isReduceOnly ? requirePosition(connection, placing) : undefined,
   ]);
-  const asked = { side, size, price, slippagePpm, book };
+  const asked = { side, size, price, slippagePpm, book, proven: await provenPrice(connection.client, market, { price }) };
   const { ticks, lots } = previewOrder(termsFor(market, { reduceOnly: isReduceOnly }), asked);
-  return { ...commonTermsOf(placing), price: await provenLimit(connection.client, market, { ...asked, ticks }), size: lots };
+  return { ...commonTermsOf(placing), price: ticks, size: lots };
 }
 
 /** The chain would answer "freeTooLow". */

@@ -64,6 +64,23 @@ t.test("RV1: genesis begins with the latest revision, and warns if --revision or
   t.match(await make(ledger, "--revision", `${LATEST + 1}`), /--revision must be a whole number from 0 to/);
 });
 
+t.test("UP17: genesis turns the encrypted mempool on for a ledger, unless the template or --revision 4 says otherwise", async (t) => {
+  const [out, validator] = [join(folder, "sealing.json"), await makeKeys(folder, "v2")];
+  const assets = [{ asset: 0, decimals: 6, issuer: "ab".repeat(32) }];
+  for (const [template, more, expected] of [
+    [{ assets }, [], 1],
+    [{ assets, parameters: { heartbeatMs: 50 } }, ["--revision", "5"], 1],
+    [{ assets, parameters: { sealingSuite: 0 } }, [], 0],
+    [{ application: "null" }, [], 0],
+    [{ assets }, ["--revision", "4"], 0],
+    [{ assets, parameters: { sealingSuite: 1 } }, ["--revision", "0"], 1],
+  ]) {
+    const args = ["genesis", "--name", "n", "--out", out, "--template", write("chosen.json", JSON.stringify(template)), ...more, validator];
+    const { code } = await said(() => runCommandLine(args, { modules: MODULES }));
+    t.same([code, (await readGenesis(out)).parameters.sealingSuite], [0, expected], JSON.stringify([template, more]));
+  }
+});
+
 t.test("UP17: genesis gives every module its latest version, and --revision 4 gives the versions of release 0.7.0", async (t) => {
   const [out, validator, account] = [join(folder, "versions.json"), await makeKeys(folder, "v1"), "ab".repeat(32)];
   async function versionsOf(template, ...more) {

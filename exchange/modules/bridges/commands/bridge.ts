@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { type BridgeSummary, type BridgeView, bridges } from "../../../../client/index.ts";
 import { durationOf, formatDuration } from "../../../../command/duration.ts";
+import { usageFailure } from "../../../../command/failure.ts";
 import { integerOf } from "../../../../command/options.ts";
 import { formatTable, type JsonChoice } from "../../../../command/result.ts";
 import { clientOf, withTrustOptions } from "../../../../command/sdk/client.ts";
@@ -52,10 +53,14 @@ export function addReading(parent: Command): void {
 
 export function addVenue(parent: Command): void {
   withKey(withPeer(parent.command("open")))
-    .description("for the venue: open this end of a bridge; it trusts the validators that the peer's node shows")
+    .description("for the venue: open this end of a bridge; it trusts the peer's validators")
     .argument("<name>", "the same at both ends")
-    .option("--peer-chain <id>", "refuse any other chain as the peer")
+    .option("--peer-chain <id>", "refuse any other chain as the peer; needed with --peer")
     .action(async (name: string, options: Options & { readonly peerChain?: string }) => {
+      if (options.peer !== undefined && options.peerChain === undefined)
+        throw usageFailure(
+          "add --peer-chain ID, or the node at --peer chooses whom the bridge trusts for good; ask the other venue for its id",
+        );
       const peer = await peerOf({ ...options, chain: options.peerChain }, { chain: options.peerChain });
       const opened = await explained((await signerOf(options)).open({ name, peer }, UNPROVEN));
       reportGoverned(options, opened, ["opened", "to open"], `the bridge ${name} to chain ${opened.peerChain}`);
