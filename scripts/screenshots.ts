@@ -8,6 +8,7 @@ import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
 import { helpOf, readOptions } from "../command/options.ts";
 import { runCommand } from "../command/run.ts";
 import { PROJECT_ROOT } from "../command/runtimes.ts";
+import { startShowcase } from "../exchange/scripts/docs/showcase.ts";
 import { findChromium } from "./bench/chromium.ts";
 import { takeScreenshots } from "./docs/screenshots.ts";
 
@@ -41,6 +42,7 @@ async function main(args: readonly string[]): Promise<number> {
   process.env.TMPDIR = registry;
   process.on("exit", () => rmSync(registry, { recursive: true, force: true }));
   await takeScreenshots({
+    startVenue: startShowcase,
     chromium,
     svgFile: svg === undefined ? resolve(PROJECT_ROOT, SVG) : given(svg),
     pngDirectory: out === undefined ? undefined : given(out),

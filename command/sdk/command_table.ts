@@ -3,7 +3,7 @@
 
 import type { Command } from "commander";
 import type { Client, Receipt } from "../../client/index.ts";
-import { print } from "../../exchange/command/sdk/trading.ts";
+import { printResult } from "../result.ts";
 import { clientOf, sent } from "./client.ts";
 import { addFields, type CommonInput, type Fields, type InputOf, NODE, SIGNER } from "./command_input.ts";
 import type { CommandEntry, CommandHelp, Ending } from "./commands.ts";
@@ -44,7 +44,8 @@ export function commandsOf<Own>(open: (client: Client) => Own) {
     const maySign = Object.values(entry.input ?? {}).some((field) => typeof field === "object" && field.orSigner === true);
     return entryOf(entry, maySign ? { ...SIGNER, ...NODE } : NODE, async (input, { needsSigner }) => {
       const result = await entry.run(needsSigner ? await signerOf(input) : readerOf(input), input);
-      print(input, entry.json === undefined ? result : entry.json(result, input), entry.text(result, input));
+      const value = entry.json === undefined ? result : entry.json(result, input);
+      printResult(value, { json: input.json, text: entry.text(result, input), pipe: "text" });
     });
   }
 

@@ -7,9 +7,8 @@ import { createClient } from "../../client/modules/client.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { createEd25519Signer, ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { FIRST_NONCE, type FundedAccount } from "../../testnet/load/transactions.ts";
-import type { ModulePlan, RunningChain, TestnetModule } from "../../testnet/modules/module_testnet.ts";
+import type { RunningChain, TestnetModule, TestnetVenue } from "../../testnet/modules/module_testnet.ts";
 import { createDevSeeds } from "../../testnet/network/dev_chain.ts";
-import type { VenueChain } from "../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../testnet/network/parameters.ts";
 import { runningMs } from "../../testnet/processes/running_time.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -17,18 +16,8 @@ import type { AccountId } from "../../types/ids.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../venue_file/account_names.ts";
 import { requireRevision, venueGenesisOf } from "../venue_file/genesis.ts";
 import { readVenue } from "../venue_file/read.ts";
-import type { Venue, VenueAsset } from "../venue_file/venue.ts";
-import { type VenueContext, type VenueWorkload, walkFrom } from "./workload.ts";
-
-export interface TestnetVenue extends VenueChain {
-  readonly validators: number;
-  /** For the modules of the venue that cannot run without a part of the testnet. */
-  readonly plans: readonly ModulePlan[];
-  /** Resolves when the modules' workload runs. It runs until the signal aborts. Throws CommandFailure. */
-  start(chain: Pick<RunningChain, "targets" | "say">, signal: AbortSignal): Promise<void>;
-  /** Resolves when the workload has ended, and throws what it has thrown. */
-  ended(): Promise<void>;
-}
+import type { Venue, VenueAsset, VenueModuleEntry } from "../venue_file/venue.ts";
+import { type VenueContext, type VenueHooks, type VenueWorkload, walkFrom } from "./workload.ts";
 
 type Part = { readonly traffic: VenueWorkload } & Readonly<Record<"maker" | "taker", FundedAccount>>;
 
@@ -44,7 +33,8 @@ function accountOf(name: string): FundedAccount {
 }
 
 /** Throws CommandFailure. */
-export async function readTestnetVenue(file: string, modules: readonly TestnetModule[], revision?: number): Promise<TestnetVenue> {
+export async function readTestnetVenue(file: string, listed: readonly TestnetModule[], revision?: number): Promise<TestnetVenue> {
+  const modules = listed as readonly (TestnetModule & VenueModuleEntry & VenueHooks)[];
   const venue = await readVenue(file, { modules, revision, isTestnet: true, accountOf: (name) => accountOf(name).account });
   requireRevision(venue, revision);
   const { feeAsset } = venue.parameters;

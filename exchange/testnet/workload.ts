@@ -1,7 +1,16 @@
 /** What a module adds to a testnet that runs a venue file, and the mock prices that all modules share there. */
 
 import type { Client } from "../../client/modules/client.ts";
+import type { ModuleNeeds } from "../../testnet/modules/module_testnet.ts";
 import type { Venue } from "../venue_file/venue.ts";
+
+/** Further fields of a module's `ModuleTestnet`. */
+export interface VenueHooks {
+  /** VF5: its workload under `testnet up --venue`, loaded when a venue has the module. */
+  readonly venue?: () => Promise<{ readonly traffic: VenueWorkload }>;
+  /** Its plan on a testnet whose venue file has the module, unless the options make one. */
+  readonly venueNeeds?: ModuleNeeds;
+}
 
 export interface VenueWorkload {
   /** Where the file lets prices start, by symbols such as "BTC/USD". A later module's replaces an earlier one's. */

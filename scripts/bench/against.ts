@@ -8,6 +8,13 @@ import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts
 import { type OrdersTiming, ordersSideOf } from "../../exchange/scripts/bench/orders/index.ts";
 import { ordersRowsOf, rowOf } from "../../exchange/scripts/bench/orders/rows.ts";
 import { comparePerpetuals, PERPETUALS_ROW } from "../../exchange/scripts/bench/perpetuals_row.ts";
+import {
+  compareWarmOrders,
+  compareWarmPayloads,
+  WARM_ORDERS,
+  WARM_PAYLOADS,
+  type WarmRowsPlan,
+} from "../../exchange/scripts/bench/warm_rows.ts";
 import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { type Checkout, INSTALL, withCheckout } from "./checkout.ts";
 import { runChild } from "./child.ts";
@@ -18,7 +25,6 @@ import { compareFirstBlocks, FIRST_BLOCK_ROW } from "./first_block.ts";
 import { untilInterrupted } from "./harness.ts";
 import { SIGNERS_ROWS, signersSideOf } from "./signers_rate.ts";
 import { compareStarts, START_ROW } from "./start.ts";
-import { compareWarmOrders, compareWarmPayloads, WARM_ORDERS, WARM_PAYLOADS, type WarmRowsPlan } from "./warm_rows.ts";
 
 export interface ComparisonPlan {
   readonly rows: readonly Row[];

@@ -3,10 +3,9 @@
 
 import { EXIT_CODES } from "../../command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
-import type { MarketsSummary } from "../../exchange/modules/markets/sim/testnet/tally.ts";
 import type { WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { runChild } from "./child.ts";
-import { type Figure, figure, quotient } from "./report.ts";
+import { type Figure, figure } from "./report.ts";
 import type { WarmUpPlan } from "./warm_ups.ts";
 
 /** The fields of a testnet summary that are read here. */
@@ -35,8 +34,6 @@ export interface TestnetSummary {
     readonly bidToProposalMs: { readonly p50: number | null };
     readonly killed?: { readonly viewsLostAfter: number };
   };
-  /** With --markets only. */
-  readonly markets?: MarketsSummary;
   readonly catchUp?: { readonly blocks: number; readonly blocksPerSecond: number };
 }
 
@@ -48,7 +45,7 @@ export interface ClusterBench {
 }
 
 /** One run of the testnet. */
-interface RunPlan {
+export interface RunPlan<Summary = TestnetSummary> {
   readonly name: string;
   readonly about: string;
   /** Arguments of the testnet besides --json and --duration. */
@@ -57,7 +54,7 @@ interface RunPlan {
   readonly secondsMin: number;
   /** It has no load to warm up with. */
   readonly isIdle?: true;
-  readonly read: (summary: TestnetSummary) => Figure[];
+  readonly read: (summary: Summary) => Figure[];
 }
 
 const PLANS: readonly RunPlan[] = [
@@ -136,37 +133,6 @@ const PLANS: readonly RunPlan[] = [
     ],
   },
   {
-    name: "quotes",
-    about: "24,000 two-sided quotes per second offered, 192 under one signature, beside two takers",
-    args: ["--markets", "12", "--makers", "32", "--takers", "2", "--quotes", "24000"],
-    secondsMin: 30,
-    read: ({ markets }) => [
-      { name: "quote updates", value: markets?.quotesPerSecond ?? null, unit: "op/s", relativeTo: "hash64Us", target: "≥ 20000" },
-      {
-        name: "quote updates, last ten seconds",
-        value: markets?.latestQuotesPerSecond ?? null,
-        unit: "op/s",
-        relativeTo: "hash64Us",
-        target: undefined,
-      },
-      figure("from quote to receipt, p50", markets?.medianMs.quote, "ms"),
-    ],
-  },
-  {
-    name: "fills",
-    about: "4 makers and 20 takers: the wait for a sealed order's trade, against that for an open transfer in the same run",
-    args: ["--markets", "2", "--makers", "4", "--takers", "20"],
-    secondsMin: 10,
-    read({ markets }) {
-      const { fill = null, transfer = null } = markets?.medianMs ?? {};
-      return [
-        { name: "from order to final fill, p50", value: fill, unit: "ms", relativeTo: "finalityPathUs", target: undefined },
-        { name: "from transfer to receipt, p50", value: transfer, unit: "ms", relativeTo: "finalityPathUs", target: undefined },
-        figure("fill over transfer", quotient(fill, transfer), "×", "≤ 1.3"),
-      ];
-    },
-  },
-  {
     name: "catch-up",
     about: "a validator is killed a third into the run and restarted at two thirds, under 200 tx/s",
     args: ["--load", "200", "--kill-one"],
@@ -182,11 +148,13 @@ export const TESTNET_SCRIPT = "scripts/testnet.ts";
 /** What a run may take beyond its duration: start, settling, the comparison of all validators. */
 const GRACE_MS = 180_000;
 
-export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(({ name, about, args, secondsMin, isIdle, read }) => ({
+export const benchOf = ({ name, about, args, secondsMin, isIdle, read }: RunPlan): ClusterBench => ({
   name,
   about,
   run: async (seconds, say, warmUps) => read(await runTestnet(args, Math.max(seconds, secondsMin), { say, ...(!isIdle && { warmUps }) })),
-}));
+});
+
+export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(benchOf);
 
 /** Runs the testnet of this checkout. Ctrl-C ends the run early. `duration` is in seconds. */
 export async function runTestnet(

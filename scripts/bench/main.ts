@@ -15,12 +15,16 @@ import {
   readCpuOrdersOptions,
   userPath,
 } from "../../exchange/scripts/bench/cpu_orders/options.ts";
+import { FLOOD_BENCH } from "../../exchange/scripts/bench/flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "../../exchange/scripts/bench/flooded_perps.ts";
+import { FLOOR_BENCH } from "../../exchange/scripts/bench/floor/index.ts";
+import { MARKET_CLUSTER_BENCHES } from "../../exchange/scripts/bench/market_clusters.ts";
 import type { HoldPlan } from "../../exchange/scripts/bench/orders/hold.ts";
 import { holdOrders, measureOrders, ORDERS_BENCH, type OrdersTiming } from "../../exchange/scripts/bench/orders/index.ts";
 import { ORDERS_ROWS, ordersRowsOf, rowOf } from "../../exchange/scripts/bench/orders/rows.ts";
 import { STEPS } from "../../exchange/scripts/bench/orders/steps.ts";
 import { PERPETUALS_ROW } from "../../exchange/scripts/bench/perpetuals_row.ts";
+import { WARM_ORDERS, WARM_PAYLOADS, WARM_STEPS } from "../../exchange/scripts/bench/warm_rows.ts";
 import { describeWarmUp, type WarmUp } from "../../testnet/monitor/warm_up.ts";
 import { type ComparisonPlan, compareWith } from "./against.ts";
 import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
@@ -33,8 +37,6 @@ import { figuresOf, listComponentBenches } from "./components.ts";
 import { ENCRYPTION_ROW } from "./encryption_row.ts";
 import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FIRST_BLOCK_ROW } from "./first_block.ts";
-import { FLOOD_BENCH } from "./flood_bench.ts";
-import { FLOOR_BENCH } from "./floor/index.ts";
 import { Interrupted } from "./harness.ts";
 import { ONE_BUILDER_BENCH } from "./one_builder.ts";
 import { measureProcessorTime, PROCESSOR_PLANS } from "./processor_time.ts";
@@ -45,12 +47,12 @@ import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
 import { SIGNERS_BENCH } from "./signers_bench.ts";
 import { SIGNERS_ROWS } from "./signers_rate.ts";
 import { START_ROW } from "./start.ts";
-import { WARM_ORDERS, WARM_PAYLOADS, WARM_STEPS } from "./warm_rows.ts";
 import { WARM_UP_SECONDS_MAX, type WarmUpPlan, warmUpFiguresOf } from "./warm_ups.ts";
 
 const COMPONENT_BENCHES = await listComponentBenches();
 const CLUSTERS = [
   ...CLUSTER_BENCHES,
+  ...MARKET_CLUSTER_BENCHES,
   SEALED_CLUSTER_BENCH,
   BUILT_CLUSTER_BENCH,
   ONE_BUILDER_BENCH,

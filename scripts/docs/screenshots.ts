@@ -13,9 +13,10 @@ import type { AccountId } from "../../types/ids.ts";
 import { openBrowser } from "../bench/chromium.ts";
 import { startTestnet, type Testnet } from "../entries/testnet.ts";
 import { openPage } from "./open_page.ts";
-import { startShowcase } from "./showcase.ts";
 
 export interface ScreenshotOptions {
+  /** Starts the testnet for the pictures of the trading screen. */
+  readonly startVenue: () => Promise<{ readonly testnet: Testnet } & AsyncDisposable>;
   readonly chromium: string;
   /** For the chaos console. The trading screen goes beside it. */
   readonly svgFile: string;
@@ -73,7 +74,7 @@ async function drawChaos(browser: BrowserContext, options: ScreenshotOptions): P
 
 async function drawTrading(browser: BrowserContext, options: ScreenshotOptions): Promise<void> {
   options.print("starting a testnet with a perpetual");
-  await using venue = await startShowcase();
+  await using venue = await options.startVenue();
   await pause(CANDLES_MS);
   await using page = await browser.newPage();
   await page.setViewportSize(WIDE);

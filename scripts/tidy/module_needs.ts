@@ -40,9 +40,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "custody/commands/earlier/exposure.ts": ["margin", "options", "lending", "programs", "statements"],
   // Both ends of a bridge are books to compare.
   "statements/commands/agent/bridge.ts": ["bridges"],
-  // These reuse the load forecast, and the reader of price files.
+  // It reuses the load forecast.
   "shards/planner/gas_forecast.ts": ["fees"],
-  "fees/node/load_series.ts": ["oracles"],
   // The switch of earlier releases, which is not a module.
   "members/": ["compat"],
   // Simulations build whole chains, or account for what other modules do on them.
@@ -51,9 +50,8 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "custody/sim/bounds/": ["fees", "settlement", "bridges", "programs", "channels", "rollups", "validity", "hidden"],
   "hidden/sim/": ["revision"],
   "guards/sim/": ["bridges", "programs"],
-  "fees/sim/": ["markets", "rent"],
+  "fees/sim/": ["rent"],
   "programs/sim/": ["rent"],
-  "rent/sim/": ["settlement"],
   // A fixture has the latest revision, and changes of keys beside its module.
   "rent/sim/chain.ts": ["revision"],
   "channels/sim/ledger_chain.ts": ["rekey"],

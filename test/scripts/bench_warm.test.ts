@@ -3,12 +3,12 @@
 import { hash } from "node:crypto";
 import t from "tap";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
+import { floorFiguresOf } from "../../exchange/scripts/bench/floor/figures.ts";
+import { CLIENT, createFrameReader, encodeFrame, FRAME, type Frame, seedOf } from "../../exchange/scripts/bench/floor/frames.ts";
+import { BareReplica } from "../../exchange/scripts/bench/floor/replica.ts";
 import { encryptionRatiosOf } from "../../exchange/scripts/bench/orders/index.ts";
 import { STEPS, type StepResults } from "../../exchange/scripts/bench/orders/steps.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
-import { floorFiguresOf } from "../../scripts/bench/floor/figures.ts";
-import { CLIENT, createFrameReader, encodeFrame, FRAME, type Frame, seedOf } from "../../scripts/bench/floor/frames.ts";
-import { BareReplica } from "../../scripts/bench/floor/replica.ts";
 import type { Figure } from "../../scripts/bench/report.ts";
 import { compareWarm, type WarmSide } from "../../scripts/bench/warm_pairs.ts";
 import { warmUpFiguresOf } from "../../scripts/bench/warm_ups.ts";

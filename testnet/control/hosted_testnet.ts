@@ -11,6 +11,7 @@ import { CommandFailure } from "../../command/failure.ts";
 import { mayPublish, publishAddress } from "../../command/testnet_registry.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
@@ -119,7 +120,9 @@ async function venueOf(plan: HostPlan, modules: readonly TestnetModule[]) {
   const { name, venue, validators: given, modulePlans: plans, regions = [], revision } = plan;
   if (venue === undefined) return {};
   try {
-    const testnetVenue = await (await import("../../exchange/testnet/testnet_venue.ts")).readTestnetVenue(venue.file, modules, revision);
+    const readVenue = modules.find((module) => module.readVenue !== undefined)?.readVenue;
+    assert(readVenue !== undefined, "a module of the list reads venue files");
+    const testnetVenue = await readVenue(venue.file, modules, revision);
     const validators = venue.hasValidators ? given : testnetVenue.validators;
     requireValidators(regions, validators);
     const modulePlans = [...plans, ...testnetVenue.plans.filter((own) => plans.every((each) => each.name !== own.name))];

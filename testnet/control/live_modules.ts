@@ -1,7 +1,6 @@
 /** The modules' workload on a testnet that stays up: what genesis needs for it, and its start and stop. */
 
 import { setTimeout as wait } from "node:timers/promises";
-import type { TestnetVenue } from "../../exchange/testnet/testnet_venue.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { activatedOf, withPlannedWorkload } from "../modules/activation.ts";
 import {
@@ -12,6 +11,7 @@ import {
   type RunningChain,
   startModules,
   type TestnetModule,
+  type TestnetVenue,
 } from "../modules/module_testnet.ts";
 import { reportOf } from "../modules/shutdown.ts";
 import { accountRangesOf } from "../network/parameters.ts";

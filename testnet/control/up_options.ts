@@ -5,7 +5,6 @@ import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../co
 import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../command/options.ts";
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../command/revision_option.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../../command/runtimes.ts";
-import { VENUE_OPTION, type VenueChoice, venueChoiceOf } from "../../exchange/testnet/option.ts";
 import { BUILDER_OPTION } from "../../node/builder/file_option.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
@@ -19,6 +18,7 @@ import { TESTNET_VALIDATORS_MAX } from "../options/options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../options/receipts_option.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../options/regions.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../options/signatures_option.ts";
+import { VENUE_OPTION, type VenueChoice, venueChoiceOf } from "../options/venue.ts";
 import { SIGNERS_OPTIONS, type SignersChoice, signersOf } from "../signers/options.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 

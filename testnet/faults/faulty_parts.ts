@@ -2,13 +2,13 @@
 
 import { basename } from "node:path";
 import process from "node:process";
-import { withDyingWorker } from "../../exchange/testnet/dying_worker.ts";
 import type { ReplaceableParts } from "../../node/machine/machine.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import { type Conspire, createMisbehaviour } from "../byzantine/misbehaviour.ts";
 import { createFaultyDisk } from "../disk/faulty_disk.ts";
 import { openRoster } from "../trace/roster.ts";
 import { setClock } from "./clock.ts";
+import { withDyingWorker } from "./dying_worker.ts";
 import { withEffectCounts } from "./effect_counts.ts";
 import { withFaults } from "./faulty_network.ts";
 import type { FaultFeed } from "./in_force.ts";

@@ -2,8 +2,7 @@
  *  TN19 The testnet imports no module. It receives the list as an argument, and a module's options decide whether its workload runs. */
 
 import type { Check } from "../../chaos/verdict/verdict.ts";
-import type { VenueWorkload } from "../../exchange/testnet/workload.ts";
-import type { VenueModuleEntry } from "../../exchange/venue_file/venue.ts";
+import type { PlannableEntry } from "../../node/config/named_modules.ts";
 import type { NodeModuleEntry } from "../../node/modules/entry.ts";
 import { assert } from "../../types/assert.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -15,8 +14,9 @@ import type { CustodyAccess } from "../control/banner.ts";
 import { FLOOD_NAME, planFlood } from "../flood/options.ts";
 import type { FundedAccount } from "../load/transactions.ts";
 import type { KeptNetwork } from "../network/directory.ts";
-import type { NetworkFiles } from "../network/network_files.ts";
+import type { NetworkFiles, VenueChain } from "../network/network_files.ts";
 import type { AcrossHooks } from "../scenarios/across.ts";
+import type { Probes } from "./probes.ts";
 import type { WorkloadOptions } from "./workload_keys.ts";
 
 /** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its workload lazily. It may
@@ -44,10 +44,10 @@ export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   startAcross?(settings: Settings, contexts: readonly ModuleContext[]): Promise<ModuleRun>;
   /** TN36: a program that an export runs between cluster 0 and each other one. The export then activates the module. */
   readonly service?: ModuleService;
-  /** VF5: its workload under `testnet up --venue`, loaded when a venue has the module. */
-  readonly venue?: () => Promise<{ readonly traffic: VenueWorkload }>;
-  /** Its plan on a testnet whose venue file has the module, unless the options make one. */
-  readonly venueNeeds?: ModuleNeeds;
+  /** VF5: reads the file of `testnet up --venue`. Throws CommandFailure. */
+  readVenue?(file: string, modules: readonly TestnetModule[], revision?: number): Promise<TestnetVenue>;
+  /** Prepares its urgent transactions for the accounts of another module's workload. Throws CommandFailure. */
+  openProbes?(context: ModuleContext): Promise<Probes>;
   /** TN42: rewrites a new genesis, if its plan has `fundsOthers`. The balances that it removes are `deferred` in the network's files. */
   amendGenesis?(genesis: Genesis): Promise<Genesis>;
   /** Called in each node's process before it starts, if the plan has a `plantedBug`. */
@@ -127,6 +127,8 @@ export interface RunningChain {
 }
 
 export interface ModuleContext extends RunningChain {
+  /** That of the first module that has one. */
+  readonly openProbes?: ModuleTestnet["openProbes"];
   readonly accounts: readonly FundedAccount[];
   /** TN38: the workload shares the machine with that of all other modules, perhaps for hours. */
   readonly isLight?: boolean | undefined;
@@ -144,6 +146,17 @@ export interface ModuleRun {
   conclude(): Promise<ModuleReport>;
 }
 
+/** VF5: a venue file's chain, and the workload of its modules. */
+export interface TestnetVenue extends VenueChain {
+  readonly validators: number;
+  /** For the modules of the venue that cannot run without a part of the testnet. */
+  readonly plans: readonly ModulePlan[];
+  /** Resolves when the modules' workload runs. It runs until the signal aborts. Throws CommandFailure. */
+  start(chain: Pick<RunningChain, "targets" | "say">, signal: AbortSignal): Promise<void>;
+  /** Resolves when the workload has ended, and throws what it has thrown. */
+  ended(): Promise<void>;
+}
+
 export interface ModuleReport {
   /** Appears in the JSON summary under the module's name. A report without it is left out. */
   readonly summary: unknown;
@@ -158,14 +171,17 @@ export interface ModuleReport {
 }
 
 /** The part of an entry of the module list that the testnet needs. */
-export interface TestnetModuleEntry extends VenueModuleEntry, ExecutingParts {
+export interface TestnetModuleEntry extends PlannableEntry, ExecutingParts {
+  /** Its part of a venue file, which only `readVenue` reads. */
+  readonly section?: () => Promise<unknown>;
   readonly testnet?: () => Promise<{ readonly testnet: Partial<ModuleTestnet> }>;
 }
 
 /** The parts of an entry with which the testnet executes blocks itself (TV5). */
 type ExecutingParts = Partial<Omit<NodeModuleEntry, "api">>;
 
-export type TestnetModule = Partial<ModuleTestnet> & VenueModuleEntry & { readonly name: string; readonly executing?: ExecutingParts };
+export type TestnetModule = Partial<ModuleTestnet> &
+  Pick<TestnetModuleEntry, keyof PlannableEntry | "section"> & { readonly name: string; readonly executing?: ExecutingParts };
 
 export function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Promise<readonly TestnetModule[]> {
   return Promise.all(
@@ -238,11 +254,12 @@ export async function* startModules(
   const flood = plans.find(({ name }) => name === FLOOD_NAME);
   const spammers = accounts.slice(from, from + (flood?.accounts ?? 0));
   from += spammers.length;
+  const openProbes = modules.find((module) => module.openProbes !== undefined)?.openProbes;
   const ahead = new Map<string, Promise<ModuleRun>>();
   const starts = plans.flatMap((plan) => {
     if (plan === flood || plan === funder?.plan) return [];
     const module = modules.findLast(({ name }) => name === plan.name);
-    const context = { ...chain, earlier, isLight: plan.isLight, accounts: accounts.slice(from, from + plan.accounts) };
+    const context = { ...chain, earlier, openProbes, isLight: plan.isLight, accounts: accounts.slice(from, from + plan.accounts) };
     const start = (): Promise<ModuleRun> => module?.start?.(plan.settings, context) ?? startAcross(module, plan, context);
     from += plan.accounts;
     if (plan.isLight === true && module?.isIndependent === true) ahead.set(plan.name, start());

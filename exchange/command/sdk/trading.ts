@@ -5,8 +5,8 @@ import { type Catalog, findMarket } from "../../../client/index.ts";
 import { usageFailure } from "../../../command/failure.ts";
 import { integerOf } from "../../../command/options.ts";
 import { isForPeople, type JsonChoice, printResult } from "../../../command/result.ts";
-import { clientOf, orFail, type TrustChoice } from "../../../command/sdk/client.ts";
-import { answered, type NodeChoice, rpcOf } from "../../../command/sdk/node_option.ts";
+import { readCatalog } from "../../../command/sdk/catalog.ts";
+import type { NodeChoice } from "../../../command/sdk/node_option.ts";
 import { fromOption } from "../../../command/sdk/testnet_account.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import { ALL_MARKETS } from "../../types/markets/markets.ts";
@@ -19,12 +19,6 @@ export const withSigner = (command: Command): Command =>
   command
     .option("--seed-file <file>", "your account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
-
-/** With `--chain`, its terms are proven (CL60). */
-export async function readCatalog(choice: TrustChoice): Promise<Catalog> {
-  if (choice.chain === undefined) return answered(await rpcOf(choice).catalog(), choice);
-  return orFail(clientOf(choice).read((rpc) => rpc.catalog()));
-}
 
 /** The catalog by which to print decimals, or undefined to print whole numbers. A pipe gets the whole numbers that scripts for release
  *  0.2.0 parse, unless `market` is a symbol, which that release did not accept. */

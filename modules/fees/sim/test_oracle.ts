@@ -5,7 +5,6 @@
 import { FEE_ASSET } from "../../../chaos/workload/genesis.ts";
 import type { TestOracle, TestOracleContext } from "../../../chaos/workload/module_model.ts";
 import { readTransaction } from "../../../chaos/workload/transaction_bytes.ts";
-import type { MarketsReader } from "../../../exchange/types/markets/markets.ts";
 import type { TariffReading } from "../../../ledger/fees/tariff.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction, TransactionReceipt } from "../../../types/application.ts";
@@ -115,9 +114,12 @@ function useOf(
   return use;
 }
 
+/** The gas of the last block by shard, where a module spreads its work over several. */
+type ShardedService = { readonly sharding?: { lastLoad(): { readonly shards: readonly number[] } } };
+
 /** SH14: only the busiest shard's gas raises prices. The hub has all that was not routed to another one. */
 function busiestShardGasOf(ledger: Ledger, gas: number): number {
-  const [, ...others] = (ledger.service("markets") as MarketsReader | undefined)?.sharding?.lastLoad().shards ?? [];
+  const [, ...others] = (ledger.service("markets") as ShardedService | undefined)?.sharding?.lastLoad().shards ?? [];
   const routed = others.map((each) => Math.round(1_000 * each));
   return Math.max(
     routed.reduce((left, each) => left - each, gas),

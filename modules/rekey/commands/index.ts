@@ -6,13 +6,13 @@ import { type Account, ClientError, formatRecoveryKey, generateSeed, rekey } fro
 import { parseRecoveryKey, type RecoveryKey } from "../../../client/keys.ts";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../../command/failure.ts";
+import { printResult } from "../../../command/result.ts";
 import { readAccount } from "../../../command/sdk/account.ts";
 import { clientOf, printable } from "../../../command/sdk/client.ts";
 import { ACCOUNT, KEY, required } from "../../../command/sdk/command_input.ts";
 import { command, commandsOf } from "../../../command/sdk/command_table.ts";
 import type { ModuleCommands } from "../../../command/sdk/commands.ts";
 import { readSigner, type SignerChoice } from "../../../command/sdk/testnet_account.ts";
-import { print } from "../../../exchange/command/sdk/trading.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
 
 const { read, signerOf } = commandsOf((client) => client.use(rekey).rekey);
@@ -47,7 +47,10 @@ export const commands: ModuleCommands = {
         const lines = [text, ...(rollups.length > 0 ? [`Rollups that got the new key: ${rollups.join(", ")}.`] : []), advice];
         if (to.earlierKeys !== undefined)
           lines.push("The file also has the old seed, which reads your private accounts. So can a thief, until you close and reopen them.");
-        print(input, { account, key, seedFile: input.out, endedAgents, rollups }, lines.join("\n"));
+        printResult(
+          { account, key, seedFile: input.out, endedAgents, rollups },
+          { json: input.json, text: lines.join("\n"), pipe: "text" },
+        );
       },
     }),
     "rekey show": read({
@@ -63,7 +66,7 @@ export const commands: ModuleCommands = {
       examples: ["rekey end-agents --seed-file alice.seed"],
       async run(input) {
         const endedAgents = await (await signerOf(input)).endAgents();
-        print(input, { endedAgents }, `Agents ended: ${endedAgents.length}.`);
+        printResult({ endedAgents }, { json: input.json, text: `Agents ended: ${endedAgents.length}.`, pipe: "text" });
       },
     }),
   },

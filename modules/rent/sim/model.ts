@@ -3,7 +3,7 @@
  *  an owner's hot and cold money must equal that. It leaves out an id's fee account once the id has sent, since that pays fees, rent and
  *  deposits, and all accounts of an id that takes part in other operations. */
 
-import { eventsOf } from "../../../exchange/modules/settlement/sim/test_oracle.ts";
+import { activeOf, eventsOf } from "../../../chaos/modules/reading.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -18,6 +18,16 @@ interface Owner {
   readonly assets: Set<number>;
   leaves: readonly ProvenLeaf[];
   nextNonce: number;
+}
+
+/** The events with which the module `settlement` moves money outside of transfers. */
+type PaymentEvent =
+  | { readonly name: "dividendPaid"; readonly account: AccountId; readonly payAsset: number; readonly amount: bigint }
+  | ({ readonly name: "owing"; readonly amount: bigint } & AccountKey);
+
+function paymentEventsOf(ledger: Ledger, { moduleEvents }: ExecutionResult): readonly PaymentEvent[] {
+  const api = activeOf(ledger, { name: "settlement" })?.api;
+  return api === undefined ? [] : (eventsOf(api, moduleEvents) as unknown as readonly PaymentEvent[]);
 }
 
 const nameOf = ({ account, asset }: AccountKey): string => `${account}/${asset}`;
@@ -51,7 +61,7 @@ export class RentModel {
       const error = this.#apply(transaction.sender as AccountId, slots, codes.get(transaction.hash) ?? []);
       if (error !== undefined) return error;
     }
-    for (const event of eventsOf(result.moduleEvents)) {
+    for (const event of paymentEventsOf(ledger, result)) {
       if (event.name === "dividendPaid") this.#add({ account: event.account, asset: event.payAsset }, event.amount);
       // X116: the account is cold, so the payment waits as a debt.
       if (event.name === "owing") this.#add(event, -event.amount);

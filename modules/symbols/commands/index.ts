@@ -3,10 +3,10 @@
 import * as z from "zod";
 import { type AssetInfo, type Catalog, markets } from "../../../client/index.ts";
 import { formatTable } from "../../../command/result.ts";
+import { readCatalog } from "../../../command/sdk/catalog.ts";
 import { integer, required } from "../../../command/sdk/command_input.ts";
 import { commandsOf } from "../../../command/sdk/command_table.ts";
 import type { ModuleCommands } from "../../../command/sdk/commands.ts";
-import { readCatalog } from "../../../exchange/command/sdk/trading.ts";
 import { strict } from "../../../node/config/named_modules.ts";
 import { listField, type PlanForm, whole } from "../../../node/config/plan_values.ts";
 import { formatSymbolList, isSymbol, parseSymbolList, SYMBOL_RULE, skeletonOf } from "../../../types/assets/symbols.ts";

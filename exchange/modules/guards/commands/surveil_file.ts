@@ -3,9 +3,9 @@
 import { usageFailure } from "../../../../command/failure.ts";
 import { integerOf } from "../../../../command/options.ts";
 import { formatTable, printResult } from "../../../../command/result.ts";
+import { csvTextOf } from "../../../../node/config/price_file.ts";
 import { readBytes, tableBytesMax } from "../../../../node/config/text_file.ts";
 import { InputError } from "../../../../types/assets/units.ts";
-import { csvTextOf } from "../../oracles/node/price_file.ts";
 import { type Evaluation, evaluate, isDetectorBetter } from "../detector/evaluation.ts";
 import { parseRecording, withOwners } from "../detector/recording.ts";
 import { type SurveilOptions, trainingOf } from "./surveil_options.ts";

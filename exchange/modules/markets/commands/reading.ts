@@ -3,13 +3,14 @@
 import process from "node:process";
 import { type Fill, findMarket, type Rpc, verifyFill } from "../../../../client/index.ts";
 import { usageFailure } from "../../../../command/failure.ts";
+import { readCatalog } from "../../../../command/sdk/catalog.ts";
 import { ACCOUNT, type InputOf, integer, NODE, SIGNER } from "../../../../command/sdk/command_input.ts";
 import { command } from "../../../../command/sdk/command_table.ts";
 import type { CommandTable } from "../../../../command/sdk/commands.ts";
 import { answered, lightClientOf, type NodeChoice, rpcOf } from "../../../../command/sdk/node_option.ts";
 import { readSigner } from "../../../../command/sdk/testnet_account.ts";
 import { bookViewOf } from "../../../client/markets/views.ts";
-import { asUsage, catalogToShow, marketNumberOf, print, type Reading, readCatalog } from "../../../command/sdk/trading.ts";
+import { asUsage, catalogToShow, marketNumberOf, print, type Reading } from "../../../command/sdk/trading.ts";
 import { MARKET, RAW, read, readerOf, SUBACCOUNT, type Trading } from "./options.ts";
 import * as raw from "./raw_text.ts";
 import { findSubaccount, found, servedBy } from "./sending.ts";

@@ -6,10 +6,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { ClientError, findMarket, formatSize, type MarketInfo, type OrderResult, parsePrice, parseSize } from "../../../../client/index.ts";
 import { usageFailure } from "../../../../command/failure.ts";
 import { END_SIGNALS } from "../../../../command/run.ts";
+import { readCatalog } from "../../../../command/sdk/catalog.ts";
 import { duration, type InputOf, integer, oneOf } from "../../../../command/sdk/command_input.ts";
 import { answered, rpcOf } from "../../../../command/sdk/node_option.ts";
 import { bestPricesIn, createPretradeReader } from "../../../client/pretrade.ts";
-import { asUsage, readCatalog } from "../../../command/sdk/trading.ts";
+import { asUsage } from "../../../command/sdk/trading.ts";
 import { SLIPPAGE } from "./options.ts";
 import { describeOutcome } from "./text.ts";
 

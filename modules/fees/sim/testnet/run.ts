@@ -4,8 +4,8 @@ import { createRpc } from "../../../../client/rpc.ts";
 import { CommandFailure, usageFailure } from "../../../../command/failure.ts";
 import { feeParametersOf } from "../../../../testnet/load/offers.ts";
 import type { ModuleContext, ModuleRun } from "../../../../testnet/modules/module_testnet.ts";
+import type { Timings } from "../../../../testnet/modules/probes.ts";
 import { costAt } from "../../../../types/fees/prices.ts";
-import { openProbes, type Timings } from "./probes.ts";
 
 export interface FeeSettings {
   /** Transactions per second. */
@@ -43,7 +43,7 @@ export async function startFees({ target }: FeeSettings, context: ModuleContext)
   const { files, nowMs, pause, say } = context;
   if (feeParametersOf(files.genesis)?.transactionTarget !== target)
     throw usageFailure(`--workload fees:target=${target} contradicts the genesis of this network; leave it out, or start a new network`);
-  const probes = context.isMeasured ? await openProbes(context).catch((error: unknown) => explain(error, say)) : undefined;
+  const probes = context.isMeasured ? await context.openProbes?.(context).catch((error: unknown) => explain(error, say)) : undefined;
   const samples: Sample[] = [];
   let isOver = !context.isMeasured;
   async function keepSampling(): Promise<void> {

@@ -3,6 +3,7 @@
 import { usageFailure } from "../../../../../command/failure.ts";
 import { integerOf } from "../../../../../command/options.ts";
 import type { ModuleNeeds, ModuleTestnet } from "../../../../../testnet/modules/module_testnet.ts";
+import type { VenueHooks } from "../../../../testnet/workload.ts";
 import { ANVIL_PEER } from "../../commands/evm/anvil.ts";
 import { COMPILER_PEERS } from "../../commands/evm/compile.ts";
 import { requirePeers } from "../../commands/evm/libraries.ts";
@@ -21,7 +22,7 @@ const needsOf = (settings: CustodySettings): ModuleNeeds<CustodySettings> => ({
   traffic: settings.customers === 0 ? undefined : `${settings.customers} customers who deposit and withdraw`,
 });
 
-export const testnet: ModuleTestnet<CustodySettings> = {
+export const testnet: ModuleTestnet<CustodySettings> & VenueHooks = {
   options: {
     custody: { type: "boolean", about: "run this workload" },
     customers: {

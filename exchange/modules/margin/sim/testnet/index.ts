@@ -2,13 +2,14 @@
 
 import { usageFailure } from "../../../../../command/failure.ts";
 import type { ModuleTestnet } from "../../../../../testnet/modules/module_testnet.ts";
+import type { VenueHooks } from "../../../../testnet/workload.ts";
 import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
 import { TESTNET_FEEDS_MAX } from "../../../oracles/sim/testnet/price_paths.ts";
 import { DEFAULT_CONTRACT_FEES } from "../../wire/contracts.ts";
 import { MARGIN_KINDS } from "../../wire/query_outputs.ts";
 import { accountsFor, type PerpSettings } from "./parameters.ts";
 
-export const testnet: ModuleTestnet<PerpSettings> = {
+export const testnet: ModuleTestnet<PerpSettings> & VenueHooks = {
   options: {
     perps: { type: "string", value: "N", default: "2", about: `perpetual markets, each with a price feed, up to ${TESTNET_FEEDS_MAX}` },
     "margin-kind": {

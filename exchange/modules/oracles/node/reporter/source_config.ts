@@ -1,7 +1,7 @@
 /** Checks one source of a configuration file, and creates it. X89: no message repeats an address or a header. */
 
 import { resolve } from "node:path";
-import { readPriceFile } from "../price_file.ts";
+import { readPriceFile } from "../../../../../node/config/price_file.ts";
 import type { GivenOptions, GivenSelector, GivenSource, Refuse } from "./config_schema.ts";
 import { csvSource } from "./csv_source.ts";
 import { httpSource } from "./http_source.ts";

@@ -4,13 +4,13 @@ import { resolve } from "node:path";
 import { durationOf } from "../../../../../command/duration.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../../../../../command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../../command/options.ts";
+import { decodePriceFile } from "../../../../../node/config/price_file.ts";
 import { tableBytesMax } from "../../../../../node/config/text_file.ts";
 import { readWithinSync } from "../../../../../storage/files/read_within.ts";
 import type { ModuleNeeds, PlannedNetwork } from "../../../../../testnet/modules/module_testnet.ts";
 import { testnetSymbolOf } from "../../../../../testnet/network/dev_chain.ts";
 import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
 import { LARGE_FILE_BYTES_MAX } from "../../../../../types/file_limits.ts";
-import { decodePriceFile } from "../../node/price_file.ts";
 import { REPORTERS_MAX, REPORTERS_MIN } from "../../wire/feeds.ts";
 import { type Replay, replayedFeeds, TESTNET_FEEDS_MAX } from "./price_paths.ts";
 

@@ -3,12 +3,12 @@
 import type { Client } from "../../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../../../command/failure.ts";
+import { readPriceFile } from "../../../../../node/config/price_file.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../../testnet/modules/module_testnet.ts";
 import { createSenders, eventsSince, quantileOf, readValue, type Senders } from "../../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../../testnet/network/network_files.ts";
 import { oracles } from "../../api.ts";
 import { untilPhase } from "../../commands/reporting.ts";
-import { readPriceFile } from "../../node/price_file.ts";
 import { encodePrices, encodeReporters, JUMP_PPM_DEFAULT, PRICE_LIMIT } from "../../wire/feeds.ts";
 import type { FeedSettings } from "./options.ts";
 import { type PricePath, replayedFeeds, walkingFeeds } from "./price_paths.ts";

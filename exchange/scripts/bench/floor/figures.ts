@@ -1,8 +1,8 @@
 /** SP24: the figures of the benchmark `floor`. */
 
-import type { StepResult } from "../../../exchange/scripts/bench/orders/steps.ts";
-import { medianOf } from "../harness.ts";
-import { type Figure, figure } from "../report.ts";
+import { medianOf } from "../../../../scripts/bench/harness.ts";
+import { type Figure, figure } from "../../../../scripts/bench/report.ts";
+import type { StepResult } from "../orders/steps.ts";
 
 export type Sample = Pick<StepResult, "viewMs" | "medianMs">;
 

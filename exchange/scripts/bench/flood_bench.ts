@@ -2,23 +2,23 @@
  *  comes from this process, which shares the machine with four validators. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { signOpen } from "../../client/open.ts";
-import { transfer } from "../../client/operations.ts";
-import { createRpc, type Rpc } from "../../client/rpc.ts";
-import { feeFor } from "../../client/seal.ts";
-import { cancelOrder, deposit, openSubaccount, placeOrder } from "../../exchange/client/market_operations.ts";
-import { DEPOSIT, FIRST_PRICE } from "../../exchange/testnet/market_parameters.ts";
-import type { Testnet, TestnetAccount } from "../../testnet/embedded.ts";
-import { startFlood } from "../../testnet/flood/flood.ts";
-import { FEE_ASSET } from "../../testnet/network/parameters.ts";
-import type { Genesis } from "../../types/genesis.ts";
-import { Height } from "../../types/ids.ts";
-import type { Operation } from "../../types/transactions/transaction.ts";
-import { startTestnet } from "../entries/testnet.ts";
-import type { ClusterBench } from "./cluster.ts";
-import { untilInterrupted } from "./harness.ts";
-import { type Figure, figure, quotient } from "./report.ts";
-import { readViews, type WarmUpPlan, warmUpBy } from "./warm_ups.ts";
+import { signOpen } from "../../../client/open.ts";
+import { transfer } from "../../../client/operations.ts";
+import { createRpc, type Rpc } from "../../../client/rpc.ts";
+import { feeFor } from "../../../client/seal.ts";
+import type { ClusterBench } from "../../../scripts/bench/cluster.ts";
+import { untilInterrupted } from "../../../scripts/bench/harness.ts";
+import { type Figure, figure, quotient } from "../../../scripts/bench/report.ts";
+import { readViews, type WarmUpPlan, warmUpBy } from "../../../scripts/bench/warm_ups.ts";
+import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import type { Testnet, TestnetAccount } from "../../../testnet/embedded.ts";
+import { startFlood } from "../../../testnet/flood/flood.ts";
+import { FEE_ASSET } from "../../../testnet/network/parameters.ts";
+import type { Genesis } from "../../../types/genesis.ts";
+import { Height } from "../../../types/ids.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { cancelOrder, deposit, openSubaccount, placeOrder } from "../../client/market_operations.ts";
+import { DEPOSIT, FIRST_PRICE } from "../../testnet/market_parameters.ts";
 
 export const FLOOD_BENCH: ClusterBench = {
   name: "flood",

@@ -1,32 +1,20 @@
 /** Times cancels that offer only the floors (FE6), from their submission until a validator reports their result. */
 
-import { cancelOrder, createRpc, placeOrder, type Rpc, signOpen } from "../../../../client/index.ts";
-import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
-import { chainIdOf } from "../../../../crypto/hashes.ts";
-import { openMarkets } from "../../../../exchange/modules/markets/sim/testnet/workload.ts";
-import { FIRST_PRICE } from "../../../../exchange/testnet/market_parameters.ts";
-import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
-import { offerOf } from "../../../../testnet/load/offers.ts";
-import type { FundedAccount } from "../../../../testnet/load/transactions.ts";
-import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
-import type { ModuleContext } from "../../../../testnet/modules/module_testnet.ts";
-import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
-import { assert } from "../../../../types/assert.ts";
-import { Height } from "../../../../types/ids.ts";
-import type { Operation } from "../../../../types/transactions/transaction.ts";
-
-export interface Timings {
-  readonly cancelsMs: readonly number[];
-  /** Cancels that were refused, or had no result in time. */
-  readonly failed: number;
-}
-
-export interface Probes {
-  /** Transactions that are known to be executed. */
-  readonly executed: number;
-  /** Cancels until `isOver` says so. */
-  run(isOver: () => boolean): Promise<Timings>;
-}
+import { cancelOrder, createRpc, placeOrder, type Rpc, signOpen } from "../../../../../client/index.ts";
+import { createEd25519Signer } from "../../../../../crypto/ed25519_sodium.ts";
+import { chainIdOf } from "../../../../../crypto/hashes.ts";
+import { loadSealingBackend } from "../../../../../node/machine/sealing_backend.ts";
+import { offerOf } from "../../../../../testnet/load/offers.ts";
+import type { FundedAccount } from "../../../../../testnet/load/transactions.ts";
+import { lightPauseMs } from "../../../../../testnet/modules/light_pace.ts";
+import type { ModuleContext } from "../../../../../testnet/modules/module_testnet.ts";
+import type { Probes } from "../../../../../testnet/modules/probes.ts";
+import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
+import { assert } from "../../../../../types/assert.ts";
+import { Height } from "../../../../../types/ids.ts";
+import type { Operation } from "../../../../../types/transactions/transaction.ts";
+import { FIRST_PRICE } from "../../../../testnet/market_parameters.ts";
+import { openMarkets } from "./workload.ts";
 
 /** Far from the price at which the traders of `--markets` trade. */
 const ORDER = { market: 1, side: "buy", price: FIRST_PRICE / 2, size: 20_000 } as const;

@@ -4,12 +4,12 @@ import { hash, randomBytes } from "node:crypto";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../command/runtimes.ts";
-import { createEd25519Signer } from "../../../crypto/ed25519_sodium.ts";
-import type { Target } from "../../../exchange/scripts/bench/orders/measure.ts";
-import { REQUEST_DEADLINE_MS } from "../../../exchange/scripts/bench/orders/venue.ts";
-import { createSupervisor, ProcessEnded } from "../../../testnet/processes/processes.ts";
-import { inDirectory } from "../harness.ts";
+import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../../command/runtimes.ts";
+import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
+import { inDirectory } from "../../../../scripts/bench/harness.ts";
+import { createSupervisor, ProcessEnded } from "../../../../testnet/processes/processes.ts";
+import type { Target } from "../orders/measure.ts";
+import { REQUEST_DEADLINE_MS } from "../orders/venue.ts";
 import { CLIENT, createFrameReader, encodeFrame, FRAME, seedOf, VALIDATORS } from "./frames.ts";
 
 /** With its signature, about the size of a transaction with one order. */
@@ -26,7 +26,10 @@ export function withBareCluster<Result>(interrupted: AbortSignal, work: (target:
         index,
         name: `validator ${index} of the bare loop`,
         runtime: OWN_RUNTIME,
-        commandLine: commandLineOf(OWN_RUNTIME, "scripts/bench/floor/validator.ts", [String(index), join(directory, `journal${index}`)]),
+        commandLine: commandLineOf(OWN_RUNTIME, "exchange/scripts/bench/floor/validator.ts", [
+          String(index),
+          join(directory, `journal${index}`),
+        ]),
         input: "",
         logPath: join(directory, `log${index}`),
       })),

@@ -5,9 +5,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { ClientError, createClient, margin, markets, testnetAccount } from "../../client/index.ts";
-import { placeOrder, quoteLayer } from "../../exchange/client/market_operations.ts";
-import { startTestnet, type Testnet } from "../entries/testnet.ts";
+import { ClientError, createClient, margin, markets, testnetAccount } from "../../../client/index.ts";
+import { startTestnet, type Testnet } from "../../../scripts/entries/testnet.ts";
+import { placeOrder, quoteLayer } from "../../client/market_operations.ts";
 
 const FAST = { prove: false } as const;
 const CONTRACTS = [

@@ -1,16 +1,16 @@
 /** The rows `warm-orders` and `warm-payloads` of `--against`. Each side brings its validators and its SDK, and this checkout gives both
  *  the load and the warm-up (SP25). */
 
-import { runStep, type Target, targetOf, warmUpStep } from "../../exchange/scripts/bench/orders/measure.ts";
-import { STEPS, type Step, type StepResult } from "../../exchange/scripts/bench/orders/steps.ts";
-import { importFrom, withVenue } from "../../exchange/scripts/bench/orders/venue.ts";
-import type { Checkout } from "./checkout.ts";
-import type { ComparedRow, Row } from "./comparison.ts";
-import type { MeasuredCluster } from "./measured_cluster.ts";
-import { processorFiguresOf } from "./processor_figures.ts";
-import { createProcessorLoad, PAYLOADS_PLAN } from "./processor_time.ts";
-import type { Figure } from "./report.ts";
-import { compareWarm, type WarmPairsPlan, type WarmSide } from "./warm_pairs.ts";
+import type { Checkout } from "../../../scripts/bench/checkout.ts";
+import type { ComparedRow, Row } from "../../../scripts/bench/comparison.ts";
+import type { MeasuredCluster } from "../../../scripts/bench/measured_cluster.ts";
+import { processorFiguresOf } from "../../../scripts/bench/processor_figures.ts";
+import { createProcessorLoad, PAYLOADS_PLAN } from "../../../scripts/bench/processor_time.ts";
+import type { Figure } from "../../../scripts/bench/report.ts";
+import { compareWarm, type WarmPairsPlan, type WarmSide } from "../../../scripts/bench/warm_pairs.ts";
+import { runStep, type Target, targetOf, warmUpStep } from "./orders/measure.ts";
+import { STEPS, type Step, type StepResult } from "./orders/steps.ts";
+import { importFrom, withVenue } from "./orders/venue.ts";
 
 type Both<Each> = Readonly<Record<"ours" | "theirs", Each>>;
 
@@ -95,7 +95,10 @@ export function compareWarmPayloads(checkouts: Both<Checkout>, plan: WarmRowsPla
   async function withSide<Result>({ name, root }: Checkout, work: (side: WarmSide<readonly Figure[]>) => Promise<Result>): Promise<Result> {
     plan.signal.throwIfAborted();
     plan.say(`starting a cluster of ${name}`);
-    const { withMeasuredCluster } = (await importFrom(root, "scripts/bench/measured_cluster.ts")) as typeof import("./measured_cluster.ts");
+    const { withMeasuredCluster } = (await importFrom(
+      root,
+      "scripts/bench/measured_cluster.ts",
+    )) as typeof import("../../../scripts/bench/measured_cluster.ts");
     return withMeasuredCluster({ validators: 4, application: "null", accounts: 4 }, async (cluster) => work(await sideOf(name, cluster)));
   }
 

@@ -3,7 +3,6 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Machine } from "../../node/machine/machine.ts";
-import { shards } from "../types/shards/shards.ts";
 
 export const dyingWorkerFileOf = (directory: string): string => join(directory, "dying_worker");
 
@@ -15,7 +14,7 @@ export function withDyingWorker(machine: Machine, directory: string): Machine {
   const { execute } = application;
   const file = dyingWorkerFileOf(directory);
   application.execute = (block) => {
-    const status = ledger?.modules.active.find(({ api }) => api.id === shards.id)?.query("status", {});
+    const status = ledger?.modules.active.find(({ api }) => api.name === "shards")?.query("status", {});
     const move = status?.ok === true ? status.output : undefined;
     if (move !== undefined && move.market !== 0 && block.timeMs >= Number(move.atMs) && existsSync(file)) {
       rmSync(file);

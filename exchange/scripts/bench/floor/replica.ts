@@ -2,9 +2,9 @@
  *  execution or recovery. A signature that does not verify ends the process. */
 
 import { hash } from "node:crypto";
-import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
-import { assert } from "../../../types/assert.ts";
-import type { BlsBackend } from "../../../types/backends.ts";
+import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../../crypto/ed25519_sodium.ts";
+import { assert } from "../../../../types/assert.ts";
+import type { BlsBackend } from "../../../../types/backends.ts";
 import { CLIENT, encodeFrame, FRAME, type Frame, seedOf, VALIDATORS } from "./frames.ts";
 
 export interface BareEffects {

@@ -1,19 +1,19 @@
 /** GW6: the ledger's processor time for transfers, orders, quotes, cancels and fills, over that of another commit. Both ledgers run in this
- *  process and take turns, so that a busy machine slows them alike. Run: node scripts/bench/hot_paths_bench.ts COMMIT|DIR [turns] */
+ *  process and take turns, so that a busy machine slows them alike. Run: node exchange/scripts/bench/hot_paths_bench.ts COMMIT|DIR [turns] */
 
 import { join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { transfer } from "../../client/operations.ts";
-import { PROJECT_ROOT } from "../../command/runtimes.ts";
-import type * as MarketsBench from "../../exchange/scripts/bench/markets_bench.ts";
-import type { ParsedTransaction } from "../../types/application.ts";
-import { assert } from "../../types/assert.ts";
-import { type AccountId, Height } from "../../types/ids.ts";
-import { buildTransaction } from "../../types/transactions/transaction.ts";
-import { INSTALL, withCheckout } from "./checkout.ts";
-import { medianOf, untilInterrupted } from "./harness.ts";
-import type { loadHasher } from "./ledger_bench.ts";
+import { transfer } from "../../../client/operations.ts";
+import { PROJECT_ROOT } from "../../../command/runtimes.ts";
+import { INSTALL, pathIn, withCheckout } from "../../../scripts/bench/checkout.ts";
+import { medianOf, untilInterrupted } from "../../../scripts/bench/harness.ts";
+import type { loadHasher } from "../../../scripts/bench/ledger_bench.ts";
+import type { ParsedTransaction } from "../../../types/application.ts";
+import { assert } from "../../../types/assert.ts";
+import { type AccountId, Height } from "../../../types/ids.ts";
+import { buildTransaction } from "../../../types/transactions/transaction.ts";
+import type * as MarketsBench from "./markets_bench.ts";
 
 const PATHS = ["transferUs", "placeUs", "quoteUs", "cancelUs", "fillUs"] as const;
 type Times = Readonly<Record<(typeof PATHS)[number], number>>;
@@ -24,9 +24,9 @@ const WARM_UP_TURNS = 2;
 
 /** Returns a function that measures the checkout's ledger once. Each side has its own latest revision. */
 async function openSide(root: string): Promise<() => Times> {
-  const load = (name: string) => import(pathToFileURL(join(root, "scripts/bench", name)).href);
-  const { MAKERS, MarketsFixture, fillBook, measure }: typeof MarketsBench = await load("markets_bench.ts");
-  const hasher: Awaited<ReturnType<typeof loadHasher>> = await (await load("ledger_bench.ts")).loadHasher();
+  const load = (path: string) => import(pathToFileURL(join(root, pathIn(root, path))).href);
+  const { MAKERS, MarketsFixture, fillBook, measure }: typeof MarketsBench = await load("exchange/scripts/bench/markets_bench.ts");
+  const hasher: Awaited<ReturnType<typeof loadHasher>> = await (await load("scripts/bench/ledger_bench.ts")).loadHasher();
   const traders = new MarketsFixture(MAKERS + 3, hasher);
   fillBook(traders, { orders: 1_000, firstMaker: MAKERS + 1 });
   const payers = new MarketsFixture(PAYERS + 1, hasher);

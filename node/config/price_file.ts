@@ -1,11 +1,11 @@
 /** Reads a CSV file of prices, which may be compressed with gzip. */
 
 import { gunzipSync } from "node:zlib";
-import { usageFailure } from "../../../../command/failure.ts";
-import { decodeText, readBytes, tableBytesMax } from "../../../../node/config/text_file.ts";
-import { InputError } from "../../../../types/assets/units.ts";
-import { sizeText } from "../../../../types/file_limits.ts";
-import { type PriceTable, parsePriceTable } from "../prices/price_table.ts";
+import { usageFailure } from "../../command/failure.ts";
+import { InputError } from "../../types/assets/units.ts";
+import { type PriceTable, parsePriceTable } from "../../types/csv/price_table.ts";
+import { sizeText } from "../../types/file_limits.ts";
+import { decodeText, readBytes, tableBytesMax } from "./text_file.ts";
 
 /** It and `series` of its result throw CommandFailure, which names the file. */
 export async function readPriceFile(path: string, what = "the price file"): Promise<PriceTable> {

@@ -1,12 +1,12 @@
 /** SP24: the benchmark `floor` compares this project's cluster with a bare HotStuff loop, under the same orders. */
 
-import { PROJECT_ROOT } from "../../../command/runtimes.ts";
-import { runStep, type Target, targetOf, warmUpStep } from "../../../exchange/scripts/bench/orders/measure.ts";
-import { STEPS, type Step } from "../../../exchange/scripts/bench/orders/steps.ts";
-import { withVenue } from "../../../exchange/scripts/bench/orders/venue.ts";
-import type { ClusterBench } from "../cluster.ts";
-import { untilInterrupted } from "../harness.ts";
-import { numberOf } from "../report.ts";
+import { PROJECT_ROOT } from "../../../../command/runtimes.ts";
+import type { ClusterBench } from "../../../../scripts/bench/cluster.ts";
+import { untilInterrupted } from "../../../../scripts/bench/harness.ts";
+import { numberOf } from "../../../../scripts/bench/report.ts";
+import { runStep, type Target, targetOf, warmUpStep } from "../orders/measure.ts";
+import { STEPS, type Step } from "../orders/steps.ts";
+import { withVenue } from "../orders/venue.ts";
 import { withBareCluster } from "./cluster.ts";
 import { FINALITIES, floorFiguresOf, type Sample } from "./figures.ts";
 
