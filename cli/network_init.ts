@@ -14,7 +14,7 @@ import { type FoundedVenue, foundingModulesOf, foundVenue } from "../exchange/cl
 import { requireRevision, venueGenesisOf } from "../exchange/venue_file/genesis.ts";
 import type { Venue } from "../exchange/venue_file/venue.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
-import { type GenesisTemplate, genesisTemplateSchema, readTemplate } from "../node/config/genesis_template.ts";
+import { type GenesisTemplate, readTemplate, templateSchemaFor } from "../node/config/genesis_template.ts";
 import type { PlannableEntry } from "../node/config/named_modules.ts";
 import { withLatestVersions } from "../node/config/template_modules.ts";
 import { createGenesis } from "../node/operator/new_genesis.ts";
@@ -197,9 +197,11 @@ function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
   return { id: toHex<AccountId>(ed25519PublicKeyOf(seed)), seedFile, seed: toHex(seed) };
 }
 
-function templateOf(file: string | undefined, issuer: AccountId, known: KnownRules): Promise<GenesisTemplate> | GenesisTemplate {
+async function templateOf(file: string | undefined, issuer: AccountId, known: KnownRules): Promise<GenesisTemplate> {
   const complete = (json: unknown): unknown => withDefaults(json, issuer);
-  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { ...known, complete, isLatest: true });
+  if (file !== undefined) return readTemplate(file, warn, { ...known, complete, isLatest: true });
+  const defaults = complete({});
+  return (await templateSchemaFor(defaults, known.modules)).parse(defaults);
 }
 
 /** Gives a template without assets a fee asset and markets. Markets begin in their latest version.

@@ -23,6 +23,7 @@ export const markets: Entry = {
   commands: () => import("../exchange/modules/markets/commands/index.ts"),
   changes: () => import("../exchange/modules/markets/commands/venue_changes.ts"),
   section: () => import("../exchange/modules/markets/commands/venue_section.ts"),
+  template: () => import("../exchange/venue_file/template_markets.ts"),
 };
 
 export const venue: Entry = {

@@ -4,7 +4,7 @@ import type * as z from "zod";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
 import { hasEarlierDefaults } from "../../node/config/genesis_revision.ts";
-import { symbolListOf } from "../../node/config/genesis_venue.ts";
+import { symbolListOf } from "../../node/config/template_symbols.ts";
 import { InputError } from "../../types/assets/units.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";

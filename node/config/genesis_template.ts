@@ -3,9 +3,9 @@
 import * as z from "zod";
 import { usageFailure } from "../../command/failure.ts";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
-import { venue } from "../../exchange/types/venue/venue.ts";
 import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
+import { VENUE_MODULE_ID } from "../../types/markets/declaration.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { baseVersionOf } from "../../types/modules/base_version.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
@@ -29,17 +29,22 @@ import {
   timeMs,
 } from "./genesis_file.ts";
 import { hasEarlierDefaults } from "./genesis_revision.ts";
-import { resolveVenue, templateAsset, templateBalances, templateMarkets, templateRegistrar } from "./genesis_venue.ts";
 import { describeIssues, readLargeJsonFile, type Warn } from "./json_file.ts";
 import { type PlannableEntry, plannableOf } from "./named_modules.ts";
 import { NO_NAMES, namesOfGenesis } from "./plan_names.ts";
 import { latestAt, templateModules, withLatestVersions, withNamedModules, withNewDefaults } from "./template_modules.ts";
 import { hasNamedModules, withEncodedPlan } from "./template_plan.ts";
+import { type MarketsKey, resolveSymbols, templateAsset, templateBalances, templateRegistrar } from "./template_symbols.ts";
 
 const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
 
+const NO_MARKETS: MarketsKey = {
+  schema: z.never({ error: "needs the module markets, which this program does not have" }),
+  resolve: (genesis) => genesis,
+};
+
 /** What an operator may decide before the validators are known. Everything has a default. */
-export const genesisTemplateSchema = strict({
+const templateFieldsOf = (markets: MarketsKey) => ({
   application: application.default("ledger"),
   timeMs: timeMs.optional(),
   parameters: strict({ ...parameterFields, ...laterParameterFields })
@@ -55,7 +60,7 @@ export const genesisTemplateSchema = strict({
   assets: z.array(templateAsset).max(GENESIS_ASSETS_MAX).default([]).describe(ASSETS_ABOUT),
   balances: templateBalances.default([]).describe(BALANCES_ABOUT),
   registrar: templateRegistrar,
-  markets: templateMarkets.optional(),
+  markets: markets.schema.optional(),
   /** `{}` enables validator set changes with the default parameters. */
   members: strict(membersFields)
     .partial()
@@ -66,13 +71,25 @@ export const genesisTemplateSchema = strict({
     .transform(planFromJson)
     .optional()
     .describe("The earlier form of `modules`: a plan as in a genesis, or the JSON of a whole plan file."),
-}).transform((given, context) => {
-  // Orders can be front-run without the encrypted mempool, which only a ledger can have.
-  const { sealingSuite = given.application === "ledger" ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none } = given.parameters;
-  const template = { ...given, parameters: { ...given.parameters, sealingSuite } };
-  const { assets: _assets, balances: _balances, registrar: _registrar, markets: _markets, plan: _plan, ...rest } = template;
-  return { ...rest, ...resolveVenue(template, context) };
 });
+
+export const templateSchemaOf = (markets: MarketsKey) =>
+  strict(templateFieldsOf(markets)).transform((given, context) => {
+    // Orders can be front-run without the encrypted mempool, which only a ledger can have.
+    const { sealingSuite = given.application === "ledger" ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none } = given.parameters;
+    const template = { ...given, parameters: { ...given.parameters, sealingSuite } };
+    const { assets: _assets, balances: _balances, registrar: _registrar, markets: _markets, plan: _plan, ...rest } = template;
+    return { ...rest, ...resolveSymbols(template, markets, context) };
+  });
+
+/** A template without markets. */
+export const genesisTemplateSchema = templateSchemaOf(NO_MARKETS);
+
+/** The schema for this JSON. The code that reads `markets` is loaded only for a template that has the key. */
+export async function templateSchemaFor(json: unknown, modules: readonly PlannableEntry[] = []): Promise<typeof genesisTemplateSchema> {
+  const load = isRecord(json) && json.markets !== undefined ? modules.find(({ template }) => template)?.template : undefined;
+  return load === undefined ? genesisTemplateSchema : templateSchemaOf((await load()).marketsKey);
+}
 
 export type GenesisTemplate = Omit<z.output<typeof genesisTemplateSchema>, "modules">;
 
@@ -95,7 +112,8 @@ export async function readTemplate(
   { modules = [], complete = (json) => json, revision, isLatest = !hasEarlierDefaults(revision) }: TemplateContext = {},
 ): Promise<GenesisTemplate> {
   const json = await readLargeJsonFile(path, "template", z.unknown(), warn);
-  const parse = (given: unknown) => genesisTemplateSchema.safeParse(complete(isLatest ? given : withoutSealing(given)));
+  const schema = await templateSchemaFor(complete(json), modules);
+  const parse = (given: unknown) => schema.safeParse(complete(isLatest ? given : withoutSealing(given)));
   const failureOf = (error: Parameters<typeof describeIssues>[0]) =>
     usageFailure(`template ${path} has mistakes:\n${describeIssues(error).join("\n")}`);
   function namesWithoutPlan({ plan: _, ...rest }: Readonly<Record<string, unknown>>) {
@@ -119,7 +137,8 @@ export async function readTemplate(
   }
   const hasSigners = isRecord(json) && isRecord(json.markets) && json.markets.signers !== undefined;
   const unversioned = entries.filter(({ version }) => version === undefined).map(({ name }) => name);
-  for (const name of [...(hasSigners ? [venue.name] : []), ...unversioned]) {
+  const venueName = hasSigners ? modules.find(({ api }) => api.id === VENUE_MODULE_ID)?.api.name : undefined;
+  for (const name of [...(venueName === undefined ? [] : [venueName]), ...unversioned]) {
     const latest = modules.findLast(({ api }) => api.name === name)?.api;
     const version = template.plan?.modules.find(({ id }) => id === latest?.id)?.version;
     if (latest === undefined || version === undefined) continue;

@@ -13,6 +13,7 @@ import { meantHint } from "../../types/near.ts";
 import type { PlanDefaults } from "./plan_defaults.ts";
 import { NO_NAMES, type PlanNames } from "./plan_names.ts";
 import { type PlanForm, type ReadingContext, readableFieldsOf } from "./plan_values.ts";
+import type { MarketsKey } from "./template_symbols.ts";
 
 /** The part of a module's commands that reading a plan needs. */
 interface PlanEncoding {
@@ -24,6 +25,8 @@ interface PlanEncoding {
 export interface PlannableEntry<Commands = PlanEncoding> {
   readonly api: ModuleApi;
   readonly application?: unknown;
+  /** Only the markets have a key of their own in a genesis template. */
+  readonly template?: () => Promise<{ readonly marketsKey: MarketsKey }>;
   readonly commands?: () => Promise<{ readonly commands: Commands }>;
 }
 

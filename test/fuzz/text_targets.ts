@@ -8,9 +8,9 @@ import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import { readScenario, type ScenarioFormat } from "../../chaos/scenario/read.ts";
 import { writeScenario } from "../../chaos/scenario/write.ts";
 import { publicKeysInKeyFile } from "../../crypto/key_file.ts";
+import { venueTemplateSchema } from "../../exchange/venue_file/template_markets.ts";
 import { configSchema } from "../../node/config/config.ts";
 import { genesisSchema, genesisToJson } from "../../node/config/genesis_file.ts";
-import { genesisTemplateSchema } from "../../node/config/genesis_template.ts";
 import { describeIssues } from "../../node/config/json_file.ts";
 import { readJson } from "../../node/config/json_text.ts";
 import { decodeText } from "../../node/config/text_file.ts";
@@ -44,7 +44,7 @@ export function textTargets(): readonly Target[] {
     textTarget("text/transaction", [transaction], asText(checkTransaction)),
     textTarget("text/configuration", [config], schemaCheck(configSchema)),
     textTarget("text/genesis", geneses, schemaCheck(genesisSchema)),
-    textTarget("text/genesis-template", templates, schemaCheck(genesisTemplateSchema)),
+    textTarget("text/genesis-template", templates, schemaCheck(venueTemplateSchema)),
     textTarget(
       "text/key-file",
       [keyFile.text],

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { z } from "zod";
 import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { venueTemplateSchema } from "../../exchange/venue_file/template_markets.ts";
 import { configSchema, readConfig } from "../../node/config/config.ts";
 import { genesisSchema, genesisToJson, readGenesis } from "../../node/config/genesis_file.ts";
-import { genesisTemplateSchema } from "../../node/config/genesis_template.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { parseTwinsScenario } from "../../simulator/twins/scenario.ts";
 import { said } from "../support/local_nodes.ts";
@@ -55,7 +55,7 @@ export function listKeys(): Listing {
   const ofZod = (schema: z.ZodType) => z.toJSONSchema(schema, { io: "input", unrepresentable: "any" });
   const roots = {
     configuration: ofZod(configSchema),
-    template: ofZod(genesisTemplateSchema),
+    template: ofZod(venueTemplateSchema),
     genesis: ofZod(genesisSchema),
     scenario: readJson(join(import.meta.dirname, "..", "..", "chaos", "scenario", "scenario.schema.json")),
   };

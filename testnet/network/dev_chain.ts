@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { TESTNET_ACCOUNTS, testnetSeed } from "../../client/testnet.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
-import { withSymbols } from "../../node/config/genesis_venue.ts";
+import { withSymbols } from "../../node/config/template_symbols.ts";
 import { symbols } from "../../types/assets/symbols.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";

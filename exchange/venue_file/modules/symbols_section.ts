@@ -2,7 +2,7 @@
 
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { symbols } from "../../../modules/symbols/api.ts";
-import { symbolListOf } from "../../../node/config/genesis_venue.ts";
+import { symbolListOf } from "../../../node/config/template_symbols.ts";
 import { section as spot } from "../../modules/markets/commands/venue_section.ts";
 import * as field from "../fields.ts";
 import { at } from "../mistakes.ts";

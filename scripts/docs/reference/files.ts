@@ -3,7 +3,6 @@
 import * as z from "zod";
 import { configSchema } from "../../../node/config/config.ts";
 import { genesisSchema } from "../../../node/config/genesis_file.ts";
-import { genesisTemplateSchema } from "../../../node/config/genesis_template.ts";
 import { type Field, fieldsOf, type JsonSchemaNode, literalOf, typeOf } from "./json_schema.ts";
 import { code, pageOf, prose, requireDescriptions, sentence, table } from "./markdown.ts";
 
@@ -35,11 +34,11 @@ export function configurationPage(): string {
   return pageOf("Configuration", "node/config/config.ts", [prose(CONFIGURATION), ...sectionsOf(fields, { defaultOf, noteOf })]);
 }
 
-export function genesisPage(): string {
-  const ofTemplate = new Map(fieldsOfFile(genesisTemplateSchema).map((field) => [field.path, field]));
+export function genesisPage(templateSchema: z.ZodType): string {
+  const ofTemplate = new Map(fieldsOfFile(templateSchema).map((field) => [field.path, field]));
   const ofGenesis = new Map(fieldsOfFile(genesisSchema).map((field) => [field.path, field]));
   const fields = [...new Map([...ofGenesis, ...ofTemplate]).values()].map((field) => combined(field, ofGenesis.get(field.path)));
-  const defaults: unknown = genesisTemplateSchema.parse(TEMPLATE);
+  const defaults: unknown = templateSchema.parse(TEMPLATE);
   const defaultOf = ({ path }: Field): string => {
     const inTemplate = ofTemplate.get(path);
     if (inTemplate === undefined) return path.includes(".") ? "" : "not in a template";

@@ -4,6 +4,7 @@ import { indexTablesPage } from "../../../exchange/scripts/docs/reference/index_
 import { venueChangesPage } from "../../../exchange/scripts/docs/reference/venue_changes.ts";
 import { venuePage } from "../../../exchange/scripts/docs/reference/venue_file.ts";
 import { venueJsonSchema } from "../../../exchange/venue_file/json_schema.ts";
+import { venueTemplateSchema } from "../../../exchange/venue_file/template_markets.ts";
 import { MODULES } from "../../../modules/index.ts";
 import type { HelpText } from "../help_texts.ts";
 import { commandsPage } from "./commands.ts";
@@ -22,7 +23,7 @@ export async function generateReference(helpTexts: readonly HelpText[]): Promise
   const pages = {
     commands: commandsPage(helpTexts),
     configuration: configurationPage(),
-    genesis: genesisPage(),
+    genesis: genesisPage(venueTemplateSchema),
     venue: venuePage(venueSchema),
     "venue-changes": venueChangesPage(venueSchema),
     rpc: await rpcPage(),

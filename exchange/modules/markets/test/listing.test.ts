@@ -7,7 +7,6 @@ import { assetsOfGenesis } from "../../../../client/genesis_assets.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { findGenesisError } from "../../../../ledger/genesis_state.ts";
 import { genesisToJson, readGenesis, writeGenesis } from "../../../../node/config/genesis_file.ts";
-import { genesisTemplateSchema } from "../../../../node/config/genesis_template.ts";
 import { describeIssues } from "../../../../node/config/json_file.ts";
 import { ALICE, BOB, FEE_ASSET, ISSUER, testGenesis } from "../../../../test/ledger/ledger_fixture.ts";
 import { STATES } from "../../../../test/support/modules.ts";
@@ -16,6 +15,7 @@ import { formatUnits, InputError, trimZeros } from "../../../../types/assets/uni
 import type { Genesis } from "../../../../types/genesis.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
 import { planListings } from "../../../types/markets/listing.ts";
+import { venueTemplateSchema } from "../../../venue_file/template_markets.ts";
 import { describe, fillsOf, MarketFixture, order, VENUE } from "./market_fixture.ts";
 
 const USD = { asset: FEE_ASSET, symbol: "USD", decimals: 6 };
@@ -32,7 +32,7 @@ const templateOf = (markets: object = {}, more: object = {}) => ({
 });
 
 function genesisFrom(template: object): Genesis {
-  const { parameters, assets, balances, markets, listings, plan } = genesisTemplateSchema.parse(template);
+  const { parameters, assets, balances, markets, listings, plan } = venueTemplateSchema.parse(template);
   return { ...testGenesis({ assets, balances }), parameters, markets, listings, plan };
 }
 
@@ -78,7 +78,7 @@ t.test("X63: the markets of a template are open in the first block, and its file
 
 t.test("a template without symbols gets no plan and no listings", async (t) => {
   const assets = [{ asset: 0, decimals: 6, issuer: ISSUER }];
-  const parsed = genesisTemplateSchema.parse({ assets, balances: [{ account: ALICE, asset: 0, amount: "5" }], markets: { venue: VENUE } });
+  const parsed = venueTemplateSchema.parse({ assets, balances: [{ account: ALICE, asset: 0, amount: "5" }], markets: { venue: VENUE } });
   t.same(Object.keys(parsed).sort(), ["application", "assets", "balances", "markets", "parameters"]);
   t.same([parsed.assets, parsed.balances], [assets, [{ account: ALICE, asset: 0, amount: 5n }]]);
 });
@@ -122,7 +122,7 @@ t.test("a mistake in a template is named by its path, with the nearest valid val
     ],
   ];
   for (const [template, expected] of rows) {
-    const { error } = genesisTemplateSchema.safeParse(template);
+    const { error } = venueTemplateSchema.safeParse(template);
     t.match(error && describeIssues(error).join("\n"), expected);
   }
 });

@@ -4,12 +4,12 @@ import t from "tap";
 import { catalogOf } from "../../../../client/catalog.ts";
 import { ClientError, orThrow } from "../../../../client/modules/errors.ts";
 import { unanswered } from "../../../../client/modules/failures.ts";
-import { genesisTemplateSchema } from "../../../../node/config/genesis_template.ts";
 import { ALICE, ISSUER } from "../../../../test/ledger/ledger_fixture.ts";
 import { TRANSACTION_KINDS } from "../../../../types/application.ts";
 import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import { markets } from "../../../client/markets/index.ts";
 import { quoteOrderId } from "../../../types/markets/markets.ts";
+import { venueTemplateSchema } from "../../../venue_file/template_markets.ts";
 
 const assets = [
   { asset: 1, symbol: "USD", decimals: 6, issuer: ISSUER },
@@ -17,7 +17,7 @@ const assets = [
   { asset: 3, symbol: "BTC", decimals: 18, issuer: ISSUER },
 ];
 const list = ["ETH/USD", "BTC/USD"].map((symbol) => ({ symbol, tick: "0.01", lot: "0.001" }));
-const genesis = genesisTemplateSchema.parse({ parameters: { feeAsset: 1 }, assets, markets: { venue: ISSUER, list } });
+const genesis = venueTemplateSchema.parse({ parameters: { feeAsset: 1 }, assets, markets: { venue: ISSUER, list } });
 const ORDER = { market: "ETH/USD", size: "1", price: "100", prove: false };
 const RECEIPT = { height: 5, proven: "result" };
 

@@ -9,7 +9,6 @@ import { readPlanFile } from "../../../../cli/upgrade_files.ts";
 import { accountFromSeed, createClient, markets, venue } from "../../../../client/index.ts";
 import { readConfig } from "../../../../node/config/config.ts";
 import { DEFAULT_PARAMETERS } from "../../../../node/config/genesis_file.ts";
-import { genesisTemplateSchema } from "../../../../node/config/genesis_template.ts";
 import { readKeyFile } from "../../../../node/config/key_store.ts";
 import { loadBlsBackend } from "../../../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../../../node/machine/sealing_backend.ts";
@@ -20,6 +19,7 @@ import { runSealstone } from "../../../../test/support/run_sealstone.ts";
 import { writeNetworkFiles } from "../../../../testnet/network/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/network/parameters.ts";
 import { planOperations, planSigningBytes } from "../../../../types/modules/upgrade_plan.ts";
+import { venueTemplateSchema } from "../../../venue_file/template_markets.ts";
 
 t.setTimeout(240_000);
 
@@ -30,7 +30,7 @@ const LEAD_HEIGHTS = 30;
 t.test("UP11: a template begins with version 2 unless release 0.2.0 could read its genesis", async (t) => {
   const [issuer, other] = ["1".repeat(64), "2".repeat(64)];
   const parse = (chosen, asset = {}) =>
-    genesisTemplateSchema.safeParse({ assets: [{ asset: 0, decimals: 6, issuer, ...asset }], markets: { venue: issuer, ...chosen } });
+    venueTemplateSchema.safeParse({ assets: [{ asset: 0, decimals: 6, issuer, ...asset }], markets: { venue: issuer, ...chosen } });
   const planned = (...given) =>
     parse(...given)
       .data.plan?.modules.map(({ id, version }) => `${id}.${version}`)
