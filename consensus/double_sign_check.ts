@@ -20,23 +20,19 @@ import { onOwnVote } from "./vote_flow.ts";
 export function createDoubleSignCheck({ self, validators, harness }: ConsensusOptions): Machine["doubleSignCheck"] {
   const own = self === undefined ? undefined : validators.set.validators[self]?.weight;
   const isAlone = own === undefined || isQuorum(own, validators.totalWeight);
-  return { responses: new Map(), finalView: undefined, askedAtMs: 0, isOver: isAlone || harness?.skipsDoubleSignCheck === true };
+  return { responses: new Set(), finalView: undefined, askedAtMs: 0, isOver: isAlone || harness?.skipsDoubleSignCheck === true };
 }
 
-/** Handles a peer's report. `held` is undefined if the peer runs an older release without this check. That peer still counts, or a rolling
- *  upgrade would be impossible. */
-export function onHeldSignatures(machine: Machine, from: Sender, held: HeldSignatures | undefined): void {
+/** Handles a peer's report. */
+export function onHeldSignatures(machine: Machine, from: Sender, held: HeldSignatures): void {
   const { self, doubleSignCheck } = machine;
-  if (self === undefined || from.type !== "validator" || (held !== undefined && held.epoch !== ownEpochOf(machine))) return;
-  // Only the first report of each peer is verified, which bounds the work. A peer that could not report before may have been upgraded
-  // since.
-  const hasProof = doubleSignCheck.responses.get(from.validator);
-  if (hasProof === true || (hasProof === false && held === undefined)) return;
-  if (held !== undefined && !verifyHeldSignatures(machine, from, held, self)) return;
-  doubleSignCheck.responses.set(from.validator, held !== undefined);
+  if (self === undefined || from.type !== "validator" || held.epoch !== ownEpochOf(machine)) return;
+  // Only the first report of each peer is verified, which bounds the work.
+  if (doubleSignCheck.responses.has(from.validator)) return;
+  if (verifyHeldSignatures(machine, from, held, self)) doubleSignCheck.responses.add(from.validator);
 }
 
-/** The epoch as it is sent: the first epoch is left out, for compatibility with releases without epochs. */
+/** The epoch as it is sent: the first epoch is left out. */
 const ownEpochOf = ({ epoch, options }: Machine): Epoch | undefined => (options.start === undefined ? undefined : epoch);
 
 /** Verifies and applies a report. Returns false if a signature is invalid, and the report then does not count. */
@@ -70,7 +66,7 @@ export function endDoubleSignCheck(machine: Machine): void {
   const { doubleSignCheck, self, options } = machine;
   if (doubleSignCheck.isOver || self === undefined) return;
   if (doubleSignCheck.finalView === undefined) {
-    if (!isQuorum(weightOf(machine, [self, ...doubleSignCheck.responses.keys()]), options.validators.totalWeight)) return;
+    if (!isQuorum(weightOf(machine, [self, ...doubleSignCheck.responses]), options.validators.totalWeight)) return;
     // The target is fixed once, or a chain that keeps advancing could keep us from ever reaching it.
     doubleSignCheck.finalView = machine.certificates.commits()[0]?.ballot.view ?? finalViewOf(machine);
   }

@@ -35,7 +35,7 @@ export type ConsensusInput =
   | { readonly type: "vote"; readonly from: Sender; readonly vote: SignedVote }
   | { readonly type: "certificate"; readonly from: Sender; readonly certificate: Certificate }
   /** A validator's report of the signatures of ours that it holds; undefined if its release has no such report (R16). */
-  | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures | undefined }
+  | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures }
   /** A validator wants to know what we hold of its signatures, or has just been linked with us (R16). */
   | { readonly type: "signaturesRequest"; readonly by: ValidatorIndex }
   /** Response to `fetchBlock`: a certified or final block of any view. It never causes a vote in a view that we have left. */

@@ -47,8 +47,8 @@ export interface BestParent {
 
 /** The progress of the startup double-sign check, which precedes our first signature (R16). */
 export interface DoubleSignCheck {
-  /** Validators that have reported; false for an older release, whose report carries no proof. */
-  readonly responses: Map<ValidatorIndex, boolean>;
+  /** Validators that have reported. */
+  readonly responses: Set<ValidatorIndex>;
   /** Set once a quorum has reported: the highest view that they proved final. */
   finalView: View | undefined;
   askedAtMs: number;

@@ -83,8 +83,7 @@ export function resumeSigning(machine: Machine): void {
   const { resumption, doubleSignCheck, options } = machine;
   if (machine.stop === undefined || resumption === undefined) return;
   if (resumption.aboveView === undefined) {
-    const others = [...doubleSignCheck.responses].filter(([, hasProof]) => hasProof).map(([validator]) => validator);
-    if (!isQuorum(weightOf(machine, others), options.validators.totalWeight)) return;
+    if (!isQuorum(weightOf(machine, [...doubleSignCheck.responses]), options.validators.totalWeight)) return;
     resumption.aboveView = View.next(machine.view);
   }
   if (finalViewOf(machine) <= resumption.aboveView) return;

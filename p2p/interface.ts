@@ -87,8 +87,6 @@ export interface NetworkHandlers {
   onPeerStatus(peer: PeerKey, status: PeerStatus): void;
   onPeerGone(peer: PeerKey): void;
   onValidatorLink(validator: ValidatorIndex, isUp: boolean): void;
-  /** A link came up to a validator whose release cannot report which of our signatures it holds (R16). */
-  onOldRelease(from: Sender): void;
   onDuplicateNode(duplicate: DuplicateNode): void;
   /** Is this account registered as a builder now? Cheap: asked when a link is opened and on every tick while it is there. */
   isBuilder(account: AccountId): boolean;

@@ -14,7 +14,7 @@ import { createTransactionBatcher, type TransactionBatcher } from "./gossip/tran
 import { createTransactionSpread } from "./gossip/transaction_spread.ts";
 import type { Network, NetworkEvent, PeerAddresses, PeerInfo, UnreachablePeer } from "./interface.ts";
 import { type BuilderRelay, createBuilderRelay } from "./links/builder_relay.ts";
-import { isCarried, isKnownOn, isNeverRelayed, linkRoleOf, readFrame } from "./links/link_roles.ts";
+import { isCarried, isNeverRelayed, linkRoleOf, readFrame } from "./links/link_roles.ts";
 import { createLinks, type Links } from "./links/links.ts";
 import { createTurnEnd, type TurnEnd } from "./links/turn_end.ts";
 import type { NetworkOptions } from "./options.ts";
@@ -210,7 +210,7 @@ class LibP2pNetwork implements Network {
   send(validator: ValidatorIndex, message: Message): void {
     const peer = this.#peers.ofValidator(validator);
     if (peer?.linkRole === undefined || !isCarried(peer.linkRole, message.type)) return;
-    if (peer.link === undefined || !isKnownOn(peer.link, message.type)) return;
+    if (peer.link === undefined) return;
     peer.link.queueFrame(message.type, lengthPrefixed(this.#encode(message)));
     if (message.type === "bid") this.#turnEnd.now(); // A bid races the votes, so it leaves at once (V9).
   }

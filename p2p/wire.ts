@@ -30,27 +30,22 @@ import { heldSignaturesCodec } from "../types/votes/held_signatures.ts";
 import { certificateCodec, signedVoteCodec } from "../types/votes/vote.ts";
 
 export const HANDSHAKE_PROTOCOL = "/sealstone/handshake/1";
-export const CONSENSUS_PROTOCOL = "/sealstone/consensus/1";
-/** The consensus protocol between validators, extended by reports of held signatures (R16) and notices. Older releases negotiate version
- *  1. */
-export const CONSENSUS_V2_PROTOCOL = "/sealstone/consensus/2";
-/** Version 2, and the frames that name batches by their ids (D5). Releases before 0.3 negotiate an earlier version. */
-export const CONSENSUS_V3_PROTOCOL = "/sealstone/consensus/3";
-/** What validators offer each other, in order of preference. */
-export const VALIDATOR_PROTOCOLS: readonly string[] = [CONSENSUS_V3_PROTOCOL, CONSENSUS_V2_PROTOCOL, CONSENSUS_PROTOCOL];
-/** Between validators that speak CONSENSUS_V2_PROTOCOL or later: length-prefixed batches of transactions from the sender's clients
- *  (types/transactions/batch.ts). */
+/** The link between a builder and a validator. */
+export const BUILDER_PROTOCOL = "/sealstone/consensus/1";
+/** The link between two validators. */
+export const CONSENSUS_PROTOCOL = "/sealstone/consensus/3";
+/** Between validators: length-prefixed batches of transactions from the sender's clients (types/transactions/batch.ts). */
 export const BATCH_PROTOCOL = "/sealstone/batches/1";
 /** The protocols of all streams that make up a direct link. */
-export const LINK_PROTOCOLS: readonly string[] = [...VALIDATOR_PROTOCOLS, BATCH_PROTOCOL];
-/** Peer exchange between validators (peers/address_exchange.ts). Releases before 0.3 refuse it. */
+export const LINK_PROTOCOLS: readonly string[] = [CONSENSUS_PROTOCOL, BUILDER_PROTOCOL, BATCH_PROTOCOL];
+/** Peer exchange between validators (peers/address_exchange.ts). */
 export const ADDRESSES_PROTOCOL = "/sealstone/addresses/1";
-/** A full node's bitfield of the validators that it is connected with (peers/sources.ts). Releases before 0.3 refuse it. */
+/** A full node's bitfield of the validators that it is connected with (peers/sources.ts). */
 export const SOURCES_PROTOCOL = "/sealstone/sources/1";
-/** SB2: an empty stream that asks a validator to keep a connection without a handshake. Releases up to 0.4 refuse it. */
+/** SB2: an empty stream that asks a validator to keep a connection without a handshake. */
 export const STANDBY_PROTOCOL = "/sealstone/standby/1";
 export const SYNC_PROTOCOL = "/sealstone/sync/1";
-/** Requests that nodes of release 35ac78c do not know (`CHAIN_REQUESTS`): they refuse the protocol, and nobody is blamed. */
+/** Carries the `CHAIN_REQUESTS`, and SYNC_PROTOCOL all others. */
 export const CHAIN_PROTOCOL = "/sealstone/chain/1";
 export const REQUEST_PROTOCOLS: readonly string[] = [SYNC_PROTOCOL, CHAIN_PROTOCOL];
 

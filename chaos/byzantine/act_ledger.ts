@@ -88,8 +88,7 @@ function certificatesIn(message: WireMessage): readonly Certificate[] {
   const { response } = message;
   if (response.type === "timeoutCertificates") return response.certificates;
   if (response.type === "block") return response.block === undefined ? [] : justifying(response.block);
-  const proof =
-    response.type === "headers" ? response.certificate : response.type === "finalBlocks" ? response.commitCertificate : undefined;
+  const proof = response.type === "headers" ? response.certificate : undefined;
   return proof === undefined ? [] : [proof];
 }
 

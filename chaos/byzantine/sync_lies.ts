@@ -102,7 +102,6 @@ function lieAbout(response: SyncResponse, seen: Sample<SyncResponse>, context: B
       return wrongHeaders(response, seen, stream);
     case "blocks":
       return wrongBlocks(response, stream);
-    case "finalBlocks":
     case "boundaries":
       return response;
     case "block":

@@ -55,8 +55,7 @@ export function sizeOf(message: WireMessage): number {
       const { response } = message;
       if (response.type === "transactions") return sum(response.transactions);
       if (response.type === "headers") return response.headers.length * 400;
-      if (response.type === "finalBlocks" || response.type === "blocks")
-        return response.blocks.reduce((total, block) => total + 600 + block.header.bodyBytes, 200);
+      if (response.type === "blocks") return response.blocks.reduce((total, block) => total + 600 + block.header.bodyBytes, 200);
       return response.type === "block" ? 600 + (response.block?.header.bodyBytes ?? 0) : 200;
     }
     default:

@@ -257,8 +257,6 @@ function describeRequest(request: SyncRequest): string {
       return `headers from height ${request.fromHeight} ${request.last === undefined ? "on, and what proves them" : `to block ${shortHash(request.last)}`}`;
     case "blocks":
       return `${counted(request.hashes.length, "block")} from height ${request.fromHeight} on`;
-    case "finalBlocks":
-      return `${counted(request.count, "final block")} from height ${request.fromHeight} on`;
     case "block":
       return `block ${shortHash(request.hash)}`;
     case "timeoutCertificates":
@@ -282,13 +280,6 @@ function describeResponse(response: SyncResponse): string {
   switch (response.type) {
     case "status":
       return `view ${response.status.view}, final height ${response.status.finalHeight}`;
-    case "finalBlocks": {
-      const first = response.blocks[0]?.header.height;
-      const headers = response.trailingHeaders.length === 0 ? "" : ` and ${counted(response.trailingHeaders.length, "header")}`;
-      return first === undefined
-        ? "no final blocks"
-        : `${counted(response.blocks.length, "final block")} from height ${first} on${headers}`;
-    }
     case "headers":
       return counted(response.headers.length, "header");
     case "blocks":

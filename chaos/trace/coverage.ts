@@ -137,7 +137,6 @@ function onResponse(count: Count, response: SyncResponse): void {
     case "blocks":
       if (response.blocks.length > 0) count("blocksByHash");
       return;
-    case "finalBlocks":
     case "snapshot":
     case "parts":
     case "keygen":

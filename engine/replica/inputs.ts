@@ -49,11 +49,8 @@ function accept(context: Context, input: ReplicaInput): void {
     case "certificate":
     case "signatures":
       if (input.type === "proposal") noteProposer(context, input);
-      if (!isBelowCheckpoint(context)) return context.feed(input);
       // E25: below the checkpoint, blocks come only by catch-up and nothing is signed.
-      if (input.type === "signatures" && input.held === undefined && input.from.type === "validator")
-        context.blocks.catchUp.olderValidators.set(input.from.validator, input.from);
-      return;
+      return isBelowCheckpoint(context) ? undefined : context.feed(input);
     case "signaturesRequest":
       sendListAgain(context, input.by);
       return context.feed(input);

@@ -69,7 +69,7 @@ export type ReplicaInput =
   | { readonly type: "vote"; readonly from: Sender; readonly vote: SignedVote }
   | { readonly type: "certificate"; readonly from: Sender; readonly certificate: Certificate }
   /** R16: a validator's report of the signatures of ours that it holds; undefined if its release has no such report. */
-  | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures | undefined }
+  | { readonly type: "signatures"; readonly from: Sender; readonly held: HeldSignatures }
   /** R16: a validator wants to know what we hold of its signatures, or has just been linked with us. */
   | { readonly type: "signaturesRequest"; readonly by: ValidatorIndex }
   /** E10: how an epoch has ended. */

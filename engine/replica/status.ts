@@ -122,7 +122,6 @@ export function answer(context: Context, request: SyncRequest): SyncResponse | u
       return { type: "timeoutCertificates", certificates: context.consensus.timeoutCertificates({ ...request, countMax }) };
     }
     case "status":
-    case "finalBlocks":
     case "headers":
     case "blocks":
     case "block":

@@ -44,7 +44,6 @@ export function createArrivals(): Arrivals {
       onPeerStatus: (peer, status) => notify((to) => to.onPeerStatus(peer, status)),
       onPeerGone: (peer) => notify((to) => to.onPeerGone(peer)),
       onValidatorLink: (validator, isUp) => notify((to) => to.onValidatorLink(validator, isUp)),
-      onOldRelease: (from) => notify((to) => to.onOldRelease(from)),
       onDuplicateNode: (duplicate) => notify((to) => to.onDuplicateNode(duplicate)),
       wantsGossip: () => receiver?.wantsGossip() ?? true,
       busyShare: () => receiver?.busyShare() ?? 0,

@@ -87,7 +87,6 @@ export function createNetworkHandlers(parts: {
       if (isUp) parts.onLinkUp(validator);
       parts.onLinksChanged();
     },
-    onOldRelease: (from) => submit({ type: "signatures", from, held: undefined }),
     onDuplicateNode: parts.onDuplicateNode,
     wantsGossip: parts.wantsGossip,
     busyShare: parts.busyShare,

@@ -119,6 +119,6 @@ function lengthOf(transactions: readonly Uint8Array[]): number {
 function transactionBytesOf(response: SyncResponse): number {
   if (response.type === "transactions") return lengthOf(response.transactions);
   if (response.type === "block") return response.block?.header.bodyBytes ?? 0;
-  if (response.type !== "blocks" && response.type !== "finalBlocks") return 0;
+  if (response.type !== "blocks") return 0;
   return response.blocks.reduce((sum, { header }) => sum + header.bodyBytes, 0);
 }

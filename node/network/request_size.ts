@@ -19,8 +19,6 @@ export function createRequestSize(): RequestSize {
   return {
     fit(request) {
       switch (request.type) {
-        case "finalBlocks":
-          return { ...request, count: part(request.count) };
         case "blocks":
           return { ...request, hashes: request.hashes.slice(0, part(request.hashes.length)) };
         case "transactions":

@@ -10,7 +10,6 @@ import type { Network } from "../../p2p/interface.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
-import { askOlder } from "./older_peers.ts";
 import { ATTEMPTS_MAX, createPeerChoice, isHelpful } from "./peer_choice.ts";
 import { createRequestSize } from "./request_size.ts";
 
@@ -44,18 +43,6 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
     return choosePeers(linked, request);
   }
 
-  /** Translates the request for peers of an older release. */
-  async function ask(peer: PeerKey, request: SyncRequest, bounds: { readonly deadlineMs: number; readonly signal: AbortSignal }) {
-    const send = (wanted: SyncRequest) => network.request(peer, size.fit(wanted), bounds);
-    try {
-      return await send(request);
-    } catch (error) {
-      const isOlder = error instanceof NetworkError && error.code === "unsupported";
-      if (!isOlder || (request.type !== "headers" && request.type !== "blocks")) throw error;
-      return askOlder(request, send);
-    }
-  }
-
   async function run(effect: RequestEffect): Promise<void> {
     const { requestId, request } = effect;
     const candidates = (effect.candidates.length > 0 ? effect.candidates : anyValidators(request)).slice(0, ATTEMPTS_MAX);
@@ -69,7 +56,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
     async function attempt(peer: PeerKey, deadlineMs: number): Promise<void> {
       const dueMs = nowMs() + deadlineMs;
       try {
-        const response = await ask(peer, request, { deadlineMs, signal });
+        const response = await network.request(peer, size.fit(request), { deadlineMs, signal });
         if (answered.signal.aborted) return;
         // A late response means that the request was too large for the connection.
         if (nowMs() <= dueMs) size.onResponse();

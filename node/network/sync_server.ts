@@ -1,8 +1,5 @@
 /** Serves peers' sync requests: final headers and blocks from the store, with the decryption results of their sealed lanes and bundles, and
- *  non-final ones from the replica's memory.
- *
- *  Nodes of release 35ac78c request ranges (`finalBlocks`). A range ends at the block of its commit certificate. If that block is beyond
- *  the range's limit, bare headers lead up to it, within their own limit. */
+ *  non-final ones from the replica's memory. */
 
 import type { Replica } from "../../engine/replica/interface.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -11,7 +8,7 @@ import { type Block, type BlockHeader, decryptionCountOf } from "../../types/blo
 import { BOUNDARIES_MAX, type BoundaryProof } from "../../types/blocks/boundary.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { type BlockHash, Epoch, Height } from "../../types/ids.ts";
-import { PAGE_HEADERS_MAX, RANGE_BLOCKS_MAX, RANGE_HEADERS_MAX } from "../../types/limits.ts";
+import { PAGE_HEADERS_MAX, RANGE_HEADERS_MAX } from "../../types/limits.ts";
 import { decryptionBytesOf } from "../../types/sealing/decryption_message.ts";
 import { LIST_ENTRY_BYTES } from "../../types/sealing/inclusion_list.ts";
 import type { DecryptionResult } from "../../types/sealing/sealing.ts";
@@ -39,20 +36,11 @@ const LIST_OVERHEAD_BYTES = 96;
 const LISTED_BYTES = LIST_ENTRY_BYTES + 2;
 /** The size of a bid without its bundle. */
 const BID_OVERHEAD_BYTES = BID_BYTES_MAX - BUNDLE_BYTES_MAX;
-/** The fixed size of a block's decryption results: offsets and the version. */
-const DECRYPTIONS_OVERHEAD_BYTES = 32;
 /** The size of the cache of final headers. Peers that catch up below one distant certificate request the same headers for range after
  *  range. */
 const HEADERS_CACHED_MAX = 2 * RANGE_HEADERS_MAX;
 /** The heights below an FC that are searched for a CC. */
 const COMMIT_SEARCH_MAX = 64;
-const NOTHING: SyncResponse = { type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [], commitCertificate: undefined };
-
-interface ReadRange {
-  readonly blocks: Block[];
-  readonly openings: (readonly DecryptionResult[])[];
-  readonly certificates: Certificate[];
-}
 
 /** `onSlice` gets each span of time for which the request has had the main thread. */
 export type SyncServer = (request: SyncRequest, onSlice?: (ms: number) => void) => Promise<SyncResponse>;
@@ -70,46 +58,6 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
 
   const headers = createBoundedMap<Height, BlockHeader>(HEADERS_CACHED_MAX);
   const responseOfSnapshots = createSnapshotServer(options);
-
-  function* finalBlocks(fromHeight: Height, count: number): SlicedResponse {
-    const { blocks, openings, certificates } = yield* readRange(fromHeight, count);
-    const lastHeight = Height.of(fromHeight + blocks.length - 1);
-    const certificate = blocks.length === 0 ? undefined : certificateToEndWith(certificates, lastHeight);
-    if (certificate === undefined) return NOTHING;
-    const endHeight = certificate.ballot.height;
-    const provenCount = endHeight - fromHeight + 1;
-    const trailingHeaders = yield* readHeaders(Height.next(lastHeight), endHeight);
-    // While we are catching up ourselves, we may lack blocks below the certified one. Other peers have them.
-    if (trailingHeaders === undefined) return NOTHING;
-    return {
-      type: "finalBlocks",
-      blocks: blocks.slice(0, provenCount),
-      openings: openings.slice(0, provenCount),
-      trailingHeaders,
-      commitCertificate: certificate,
-    };
-  }
-
-  /** Reads as many blocks as fit, each with its certificate and the decryption results of its sealed lane and bundle. */
-  function* readRange(fromHeight: Height, count: number): Generator<undefined, ReadRange, undefined> {
-    const range: ReadRange = { blocks: [], openings: [], certificates: [] };
-    let bytes = 0;
-    const last = Math.min(store.finalHeight, fromHeight + Math.min(count, RANGE_BLOCKS_MAX) - 1);
-    for (let height = fromHeight; height <= last; height = Height.next(height)) {
-      const block = store.blockAt(height);
-      const entry = store.finality(height);
-      const openings = block === undefined ? undefined : openingsOf(block);
-      if (block === undefined || entry === undefined || openings === undefined) break;
-      bytes += bytesOf(block) + openings.reduce((total, opening) => total + decryptionBytesOf(opening), DECRYPTIONS_OVERHEAD_BYTES);
-      if (bytes > answerBytesMax) break;
-      range.blocks.push(block);
-      range.openings.push(openings);
-      // The release that requests ranges knows no FC.
-      if (entry.certificate.ballot.kind === "commit") range.certificates.push(entry.certificate);
-      if (range.blocks.length % SLICE === 0) yield;
-    }
-    return range;
-  }
 
   /** A page that ends with `last`, or with the block of a certificate that proves `fromHeight`. */
   function* headersTo({ fromHeight, last }: Extract<SyncRequest, { type: "headers" }>): SlicedResponse {
@@ -200,20 +148,6 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     return { type: "blocks", blocks, openings };
   }
 
-  /** Undefined if the range is too long, or some headers are missing here. */
-  function* readHeaders(first: Height, last: Height): Generator<undefined, readonly BlockHeader[] | undefined, undefined> {
-    if (last - first >= RANGE_HEADERS_MAX || last > store.finalHeight) return undefined;
-    const found: BlockHeader[] = [];
-    for (let height = first; height <= last; height = Height.next(height)) {
-      const isKnown = headers.has(height);
-      const header = finalHeader(height);
-      if (header === undefined) return undefined;
-      if (!isKnown && height % SLICE === 0) yield;
-      found.push(header);
-    }
-    return found;
-  }
-
   /** Undefined: the block has a sealed lane or a bundle and is not executed here. */
   function openingsOf({ header }: Block): readonly DecryptionResult[] | undefined {
     const count = decryptionCountOf(header);
@@ -242,8 +176,6 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     switch (request.type) {
       case "status":
         return { type: "status", status: options.currentStatus() };
-      case "finalBlocks":
-        return yield* finalBlocks(request.fromHeight, request.count);
       case "block":
         return block(request.hash);
       case "headers":
@@ -262,19 +194,6 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
         return yield* responseOfSnapshots(request);
     }
   };
-}
-
-/** Chooses the certificate that ends the response, from those of consecutive final blocks up to `lastHeight`: the highest that certifies
- *  one of these blocks. If all certify later blocks, it is the nearest, and bare headers must lead up to it. */
-function certificateToEndWith(certificates: readonly Certificate[], lastHeight: Height): Certificate | undefined {
-  let within: Certificate | undefined;
-  let beyond: Certificate | undefined;
-  for (const certificate of certificates) {
-    const { height } = certificate.ballot;
-    if (height > lastHeight) beyond = beyond === undefined || height < beyond.ballot.height ? certificate : beyond;
-    else within = within === undefined || height > within.ballot.height ? certificate : within;
-  }
-  return within ?? beyond;
 }
 
 /** An upper bound on the block's encoded size. */

@@ -7,7 +7,7 @@ import type { NetworkLimits } from "../limits.ts";
 import type { TurnEnd } from "./turn_end.ts";
 
 export interface BatchQueue {
-  /** Does the peer accept batches? Older releases have no such stream. */
+  /** Whether the stream of batches is open. A link with a builder has none. */
   readonly isOpen: boolean;
   readonly bytes: number;
   attach(stream: Stream): void;

@@ -9,8 +9,6 @@ import {
   addressBytes,
   addressOf,
   batchBytesMax,
-  CONSENSUS_V2_PROTOCOL,
-  CONSENSUS_V3_PROTOCOL,
   CONTROL_DUPLICATE,
   CONTROL_PING,
   CONTROL_PONG,
@@ -62,11 +60,6 @@ export interface DirectLink {
   readonly lastSeenMs: number;
   /** The send time of the last ping that was answered. */
   readonly answeredMs: number;
-  /** Whether our outbound stream, and the inbound one, use CONSENSUS_V2_PROTOCOL or a later one. */
-  readonly isOutboundV2: boolean;
-  readonly isInboundV2: boolean;
-  /** Whether the peer reads the frames of CONSENSUS_V3_PROTOCOL. */
-  readonly isOutboundV3: boolean;
   /** Frames dropped from the queue since the last call. */
   takeDropped(): number;
   /** `frame` is length-prefixed. */
@@ -77,7 +70,6 @@ export interface DirectLink {
   queueBatch(frame: Uint8Array, priority?: "urgent"): void;
   queueStatus(status: LinkStatus): void;
   queuePing(): void;
-  /** Does nothing if the peer's release lacks this notice. */
   queueDuplicateNotice(address: string): void;
   attachOutbound(stream: Stream): void;
   attachInbound(stream: Stream): void;
@@ -206,15 +198,6 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     get answeredMs() {
       return answeredMs;
     },
-    get isOutboundV2() {
-      return outbound?.protocol === CONSENSUS_V2_PROTOCOL || link.isOutboundV3;
-    },
-    get isInboundV2() {
-      return inbound?.protocol === CONSENSUS_V2_PROTOCOL || inbound?.protocol === CONSENSUS_V3_PROTOCOL;
-    },
-    get isOutboundV3() {
-      return outbound?.protocol === CONSENSUS_V3_PROTOCOL;
-    },
     takeDropped() {
       const count = dropped;
       dropped = 0;
@@ -227,9 +210,7 @@ export function createDirectLink({ limits, turnEnd, nowMs, owner }: DirectLinkOp
     },
     queueStatus: (status) => queueFrame("status", controlFrame(CONTROL_STATUS, linkStatusCodec.encode(status))),
     queuePing: () => queueFrame("ping", controlFrame(CONTROL_PING, tokenBytes(Math.trunc(nowMs())))),
-    queueDuplicateNotice(address) {
-      if (link.isOutboundV2) queueFrame("rival", controlFrame(CONTROL_DUPLICATE, addressBytes(address)));
-    },
+    queueDuplicateNotice: (address) => queueFrame("rival", controlFrame(CONTROL_DUPLICATE, addressBytes(address))),
     attachOutbound(stream) {
       outbound = stream;
       stream.maxWriteBufferLength = limits.streamBufferBytesMax;

@@ -72,12 +72,6 @@ const isForBuilders = (type: Message["type"]): boolean => FOR_BUILDERS.has(type)
 /** These messages are attributed to the peer that sends them, so they are never relayed. */
 export const isNeverRelayed = (type: Message["type"]): boolean => type === "shares" || type === "seeds";
 
-/** Does the link's protocol have this message? An older release would treat it as malformed. */
-export function isKnownOn(link: { readonly isOutboundV2: boolean; readonly isOutboundV3: boolean }, type: Message["type"]): boolean {
-  if (type === "attestation") return link.isOutboundV3;
-  return link.isOutboundV2 || (type !== "signatures" && type !== "signaturesRequest");
-}
-
 const isFromBuilders = (type: Message["type"]): boolean => type === "bid" || type === "transactions";
 
 /** A validator receives the commit votes itself, and needs our CC only if some were withheld from it. No view waits for that (V3). */

@@ -18,13 +18,14 @@ import { describeError } from "../errors.ts";
 import type { NetworkEvent, NetworkHandlers } from "../interface.ts";
 import type { NetworkLimits } from "../limits.ts";
 import type { AccountPace } from "../peers/account_pace.ts";
+import { describeIdentity } from "../peers/handshake.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import type { FrameCost } from "../peers/throttle.ts";
 import { createDeadline } from "../requests/stream_io.ts";
-import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, lengthPrefixed, VALIDATOR_PROTOCOLS } from "../wire.ts";
+import { BATCH_PROTOCOL, BUILDER_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, lengthPrefixed } from "../wire.ts";
 import { createDirectLink, type DirectLink, type LinkBreak } from "./direct_link.ts";
 import { createLinkRates } from "./link_rates.ts";
-import { isCarried, isKnownOn, isLowPriority } from "./link_roles.ts";
+import { isCarried, isLowPriority } from "./link_roles.ts";
 import { createProposalRuns } from "./proposal_runs.ts";
 import type { TurnEnd } from "./turn_end.ts";
 
@@ -45,7 +46,7 @@ export interface LinksOptions {
   readonly nowMs: () => number;
   readonly turnEnd: TurnEnd;
   readonly peers: PeerTable;
-  readonly handlers: Pick<NetworkHandlers, "isBuilder" | "onValidatorLink" | "onOldRelease" | "onDuplicateNode">;
+  readonly handlers: Pick<NetworkHandlers, "isBuilder" | "onValidatorLink" | "onDuplicateNode">;
   /** Rate-limits new links per builder account, however many peers prove that account. */
   readonly pace: AccountPace;
   readonly peerOf: (connection: Connection) => Promise<Peer | undefined>;
@@ -104,10 +105,10 @@ export function createLinks(options: LinksOptions): Links {
     for (const { link, linkRole, identity } of peers.all) {
       if (link === undefined || linkRole === undefined || !isCarried(linkRole, message.type)) continue;
       if (identity.validator !== undefined && except?.has(identity.validator) === true) continue;
-      const takesRuns = link.isOutboundV3 && identity.validator !== undefined && runs.takesRuns(identity.validator);
+      const takesRuns = linkRole === "peerValidator" && identity.validator !== undefined && runs.takesRuns(identity.validator);
       if (short !== undefined && takesRuns) link.queueFrame(message.type, short);
       else if (isLowPriority(linkRole, message)) link.queueAlong(message.type, frame);
-      else if (isKnownOn(link, message.type)) link.queueFrame(message.type, frame);
+      else link.queueFrame(message.type, frame);
     }
   }
 
@@ -157,7 +158,6 @@ export function createLinks(options: LinksOptions): Links {
     options.onUp(peer);
     if (peer.linkRole === "peerBuilder") report("builderUp", `builder ${peer.identity.builder}`, peer.key);
     else if (peer.sender.type === "validator") handlers.onValidatorLink(peer.sender.validator, true);
-    if (peer.linkRole === "peerValidator" && !link.isInboundV2) handlers.onOldRelease(peer.sender);
   }
 
   /** For a builder, a closed stream only means that it is not registered now. The connection stays useful. */
@@ -179,14 +179,16 @@ export function createLinks(options: LinksOptions): Links {
   /** Opens our direction of a link. A failure closes the connection. */
   async function open(peer: Peer, link: DirectLink): Promise<void> {
     const deadline = createDeadline(limits.handshakeDeadlineMs, "opening the consensus stream");
+    const isValidator = peer.linkRole === "peerValidator";
     try {
-      const protocols = peer.linkRole === "peerValidator" ? [...VALIDATOR_PROTOCOLS] : [CONSENSUS_PROTOCOL];
-      const stream = await peer.connection.newStream(protocols, { signal: deadline.signal });
+      const stream = await peer.connection.newStream(isValidator ? CONSENSUS_PROTOCOL : BUILDER_PROTOCOL, { signal: deadline.signal });
       if (peer.link !== link) return refuse(stream, "the link has ended");
       link.attachOutbound(stream);
-      if (link.isOutboundV2) await openBatches(peer, link, deadline.signal);
+      if (isValidator) await openBatches(peer, link, deadline.signal);
     } catch (error) {
-      if (peer.link === link) drop(peer, `no consensus stream: ${describeError(error)}`);
+      if (peer.link !== link) return;
+      if (isValidator && error instanceof Error && error.name === "UnsupportedProtocolError") report("peerRefused", tooOld(peer), peer.key);
+      drop(peer, `no consensus stream: ${describeError(error)}`);
     } finally {
       deadline.clear();
     }
@@ -205,7 +207,7 @@ export function createLinks(options: LinksOptions): Links {
     const deadline = createDeadline(limits.handshakeDeadlineMs, "opening the consensus stream");
     const isOver: LinkBreak = { isStreamOver: true, detail: "refused" };
     try {
-      const stream = await peer.connection.newStream(CONSENSUS_PROTOCOL, { signal: deadline.signal });
+      const stream = await peer.connection.newStream(BUILDER_PROTOCOL, { signal: deadline.signal });
       if (!isUnderWay(peer, link)) return refuse(stream, "the attempt is over");
       link.attachOutbound(stream);
       // A stream that was reset before we attached listeners emits no more events.
@@ -321,6 +323,9 @@ export function createLinks(options: LinksOptions): Links {
     },
   };
 }
+
+const tooOld = ({ identity }: Peer): string =>
+  `${describeIdentity(identity)} runs a release that is too old for this one. Upgrade it, or first roll the whole network to release 0.7.0`;
 
 /** Transactions are views into their batch and may be pending for long, so they must not keep the rest of the received chunk alive. */
 const alone = (batch: Uint8Array): Uint8Array => (batch.buffer.byteLength > 2 * batch.length ? new Uint8Array(batch) : batch);

@@ -5,7 +5,7 @@
  *    dialer   → listener   proof                             (or a refusal)
  *    listener → dialer     verdict
  *
- *  After the verdict `twoNodesOneKey` the listener adds the address of the process that is linked; an older release adds nothing.
+ *  After the verdict `twoNodesOneKey` the listener adds the address of the process that is linked.
  *
  *  A proof is the validator's Ed25519 signature over
  *    TAGS.handshake ‖ chain id ‖ epoch ‖ validator-set hash ‖ signer's node key ‖ verifier's node key ‖ verifier's challenge ‖

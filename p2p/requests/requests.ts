@@ -324,10 +324,6 @@ export function isResponseTo(request: SyncRequest, response: SyncResponse): bool
       return response.type === "blocks" && response.blocks.length <= request.hashes.length;
     case "boundaries":
       return response.type === "boundaries" && response.proofs.every(({ closing }, index) => closing.epoch === request.fromEpoch + index);
-    case "finalBlocks": {
-      if (response.type !== "finalBlocks" || response.blocks.length > request.count) return false;
-      return response.blocks.every((block, index) => block.header.height === request.fromHeight + index);
-    }
     case "timeoutCertificates": {
       if (response.type !== "timeoutCertificates") return false;
       return response.certificates.every(

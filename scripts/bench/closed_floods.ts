@@ -178,7 +178,6 @@ function connectAsStranger({ genesis, address }: FloodTarget): Promise<Network> 
       onPeerStatus: drop,
       onPeerGone: drop,
       onValidatorLink: drop,
-      onOldRelease: drop,
       onDuplicateNode: drop,
       onEvent: drop,
       onGossipedTransactions: async () => false,

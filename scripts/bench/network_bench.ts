@@ -103,7 +103,6 @@ async function start(self: number, peers: readonly PeerAddresses[], onTransactio
       wantsGossip: () => true,
       busyShare: () => 0,
       onEvent: () => undefined,
-      onOldRelease: () => undefined,
       onDuplicateNode: () => undefined,
     },
     limits: NETWORK_LIMITS,

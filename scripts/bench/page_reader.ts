@@ -62,7 +62,6 @@ async function connect(configFile: string, state: { readonly isLoading: boolean 
       onPeerStatus: drop,
       onPeerGone: drop,
       onValidatorLink: drop,
-      onOldRelease: drop,
       onDuplicateNode: drop,
       onEvent: drop,
       onGossipedTransactions: async () => false,

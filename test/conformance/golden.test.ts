@@ -38,7 +38,6 @@ const SYNC_KINDS: Readonly<Record<SyncRequest["type"] & SyncResponse["type"], tr
   status: true,
   headers: true,
   blocks: true,
-  finalBlocks: true,
   block: true,
   timeoutCertificates: true,
   transactions: true,

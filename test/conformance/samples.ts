@@ -295,7 +295,6 @@ export const transactionBatch: readonly Uint8Array[] = [...transactions, new Uin
 
 export const syncRequests: readonly SyncRequest[] = [
   { type: "status" },
-  { type: "finalBlocks", fromHeight: Height.of(9), count: 256 },
   { type: "block", hash: hash<BlockHash>(0x50) },
   { type: "timeoutCertificates", fromView: View.of(5), toView: View.of(260) },
   { type: "transactions", hashes: proposal.transactionHashes.slice() },
@@ -319,15 +318,6 @@ export const syncResponses: readonly SyncResponse[] = [
       oldestHeight: Height.of(2),
     },
   },
-  {
-    type: "finalBlocks",
-    blocks: [firstBlock, block],
-    openings: [[], [{ type: "seed", seed: counting(32, 0x90) }]],
-    trailingHeaders: [],
-    commitCertificate: certificateOf(commitPayload),
-  },
-  { type: "finalBlocks", blocks: [firstBlock], openings: [[]], trailingHeaders: [header], commitCertificate: certificateOf(commitPayload) },
-  { type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [], commitCertificate: undefined },
   { type: "block", block },
   { type: "block", block: undefined },
   { type: "timeoutCertificates", certificates: [certificateOf(timeout)] },

@@ -69,13 +69,6 @@ t.test("R16: a validator that is a quorum by itself, and an observer, wait for n
   t.equal(of(createDriver({ isObserver: true, mustObserve: true }).effects, "broadcastSignaturesRequest").length, 0);
 });
 
-t.test("R16: validators of a release that cannot tell count as heard, so that a cluster is upgraded one by one", async (t) => {
-  const driver = createDriver({ mustObserve: true });
-  driver.propose(first);
-  driver.step({ type: "signatures", from: directly(1), held: undefined });
-  t.same(signed(driver.step({ type: "signatures", from: directly(2), held: undefined })), ["vote 1"]);
-});
-
 t.test("R16: a restart with whole records repeats what was signed, whatever the others hold of it", async (t) => {
   const before = createDriver();
   const { fixture } = before;
@@ -237,24 +230,20 @@ t.test("R17: asked by an operator, we sign again when the chain is final beyond 
   t.same(signed(driver.timer("view")), ["timeout 7"]);
 });
 
-t.test(
-  "R17: the way back takes more responses than signing does: one that was lost, or came from an older release, is asked for again",
-  async (t) => {
-    const { fixture } = createDriver();
-    const peers = [1, 2, 3].map((self) => [self, createDriver({ fixture, self })] as const);
-    const stop = { kind: "store", view: first.view } as const;
-    const driver = createDriver({ fixture, mustObserve: true, resumesSigning: true, recovered: { stop } });
-    driver.step({ type: "signatures", from: directly(3), held: undefined });
-    observe(driver, 0, peers.slice(0, 2));
-    driver.advance(CONFIG.resendMs);
-    t.equal(of(driver.certify(timeoutOf(1)), "broadcastSignaturesRequest").length, 1);
-    t.equal(driver.core.status.resumesAbove, undefined);
-    observe(driver, 0, peers.slice(2));
-    t.equal(driver.core.status.resumesAbove, 3, "it was upgraded meanwhile, and can tell");
-    driver.advance(CONFIG.resendMs);
-    t.equal(of(driver.certify(timeoutOf(2)), "broadcastSignaturesRequest").length, 0);
-  },
-);
+t.test("R17: the way back takes more responses than signing does: one that was lost is asked for again", async (t) => {
+  const { fixture } = createDriver();
+  const peers = [1, 2, 3].map((self) => [self, createDriver({ fixture, self })] as const);
+  const stop = { kind: "store", view: first.view } as const;
+  const driver = createDriver({ fixture, mustObserve: true, resumesSigning: true, recovered: { stop } });
+  observe(driver, 0, peers.slice(0, 2));
+  driver.advance(CONFIG.resendMs);
+  t.equal(of(driver.certify(timeoutOf(1)), "broadcastSignaturesRequest").length, 1);
+  t.equal(driver.core.status.resumesAbove, undefined);
+  observe(driver, 0, peers.slice(2));
+  t.equal(driver.core.status.resumesAbove, 3);
+  driver.advance(CONFIG.resendMs);
+  t.equal(of(driver.certify(timeoutOf(2)), "broadcastSignaturesRequest").length, 0);
+});
 
 t.test("R17: a signature made after we began to wait shows that another process runs: no way back", async (t) => {
   const { fixture } = createDriver();

@@ -4,7 +4,7 @@ import { multiaddr } from "@multiformats/multiaddr";
 import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { createHost } from "../../p2p/transport/host.ts";
-import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, lengthPrefixed } from "../../p2p/wire.ts";
+import { BUILDER_PROTOCOL, HANDSHAKE_PROTOCOL, lengthPrefixed } from "../../p2p/wire.ts";
 import type { Bid } from "../../types/blocks/bid.ts";
 import { columnOf } from "../../types/collections/hash_column.ts";
 import { type BlockHash, type BodyRoot, Height, View, ZERO_HASH } from "../../types/ids.ts";
@@ -89,8 +89,8 @@ export async function rawLink(onTeardown: (stop: () => Promise<void>) => void, n
   node.builders.add(OWN);
   const { host, connection, outcome } = await shakeHandsAsBuilder(onTeardown, node, signAsBuilder);
   if (!outcome.ok) throw new Error(`refused: ${outcome.refusal}`);
-  await host.handle(CONSENSUS_PROTOCOL, () => undefined);
-  const stream = await connection.newStream(CONSENSUS_PROTOCOL);
+  await host.handle(BUILDER_PROTOCOL, () => undefined);
+  const stream = await connection.newStream(BUILDER_PROTOCOL);
   await until("the link", () => node.network.peers[0]?.isLinked === true);
   return { connection, write: (message: Message) => stream.send(lengthPrefixed(encodeMessage(message))) };
 }

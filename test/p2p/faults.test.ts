@@ -281,7 +281,7 @@ t.test("request: a large response arrives whole; a handler that fails leaves the
   second.respond = async () => ({ type: "timeoutCertificates", certificates: [] });
   const range = { type: "timeoutCertificates", fromView: View.of(1), toView: View.of(2) } as const;
   t.same(await first.network.request(second.network.self, range, bounds), { type: "timeoutCertificates", certificates: [] });
-  const wrong = first.network.request(second.network.self, { type: "finalBlocks", fromHeight: Height.of(1), count: 1 }, bounds);
+  const wrong = first.network.request(second.network.self, { type: "headers", fromHeight: Height.of(1), last: undefined }, bounds);
   await t.rejects(wrong, { name: "NetworkError", code: "refused" }, "a wrong answer of our own never leaves");
 });
 

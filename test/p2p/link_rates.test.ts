@@ -6,7 +6,7 @@ import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { PENALTY_WEIGHTS } from "../../p2p/peers/scores.ts";
 import { createHost } from "../../p2p/transport/host.ts";
-import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
+import { BUILDER_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { type BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
 import type { SeedsMessage } from "../../types/sealing/decryption_message.ts";
@@ -87,7 +87,7 @@ t.test("links: a validator that has left the set may try for a link now and then
   };
   t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
   const attempt = async (): Promise<void> => {
-    const stream = await connection.newStream(CONSENSUS_PROTOCOL).catch(() => undefined);
+    const stream = await connection.newStream(BUILDER_PROTOCOL).catch(() => undefined);
     await until("refused", () => stream?.status !== "open");
   };
   for (let count = 0; count < 2 * NETWORK_LIMITS.builderAttemptsPerSecond; count++) await attempt();

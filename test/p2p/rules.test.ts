@@ -159,7 +159,7 @@ t.test("isResponseTo: other types, other ranges and more than was asked for are 
   });
   const status = { type: "status", status: statusAt(1) } as const;
   t.ok(isResponseTo({ type: "status" }, status));
-  t.notOk(isResponseTo({ type: "finalBlocks", fromHeight: Height.of(1), count: 2 }, status));
+  t.notOk(isResponseTo({ type: "headers", fromHeight: Height.of(1), last: undefined }, status));
   const timeouts = { type: "timeoutCertificates", fromView: View.of(3), toView: View.of(4) } as const;
   t.ok(isResponseTo(timeouts, { type: "timeoutCertificates", certificates: [certificate(3), certificate(4)] }));
   t.notOk(isResponseTo(timeouts, { type: "timeoutCertificates", certificates: [certificate(5)] }));

@@ -71,8 +71,6 @@ export interface TestNode {
   readonly gone: PeerKey[];
   /** The accounts that are registered as builders, as far as this node knows. */
   readonly builders: Set<AccountId>;
-  /** Linked validators of an older release. */
-  readonly old: Sender[];
   readonly duplicates: DuplicateNode[];
   /** Replace to answer differently. */
   respond: (from: Sender, request: SyncRequest) => Promise<SyncResponse>;
@@ -89,7 +87,6 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
   const statuses = new Map<PeerKey, PeerStatus>();
   const gone: PeerKey[] = [];
   const builders = new Set<AccountId>();
-  const old: Sender[] = [];
   const duplicates: DuplicateNode[] = [];
   const state: Pick<TestNode, "validate" | "respond" | "height" | "wantsGossip" | "busyShare"> = {
     busyShare: 0,
@@ -112,7 +109,6 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     currentStatus: () => statusAt(state.height),
     wantsGossip: () => state.wantsGossip,
     busyShare: () => state.busyShare,
-    onOldRelease: (from) => old.push(from),
     onDuplicateNode: (duplicate) => duplicates.push(duplicate),
     onEvent: (event) => events.push(event),
   };
@@ -133,7 +129,7 @@ export async function startNode(overrides: Partial<NetworkOptions> & Pick<Networ
     isLocalCluster: true,
     ...overrides,
   });
-  return Object.assign(state, { network, messages, events, links, statuses, gone, builders, old, duplicates });
+  return Object.assign(state, { network, messages, events, links, statuses, gone, builders, duplicates });
 }
 
 /** One that stays free while nobody listens there. A port that the system has drawn may be given to the next process that asks for any. */
@@ -213,7 +209,6 @@ export function hostOptions(index: number): NetworkOptions {
       onPeerStatus: () => undefined,
       onPeerGone: () => undefined,
       onValidatorLink: () => undefined,
-      onOldRelease: () => undefined,
       onDuplicateNode: () => undefined,
       isBuilder: () => false,
       currentStatus: () => statusAt(0),

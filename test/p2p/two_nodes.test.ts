@@ -8,26 +8,15 @@ import { createHost } from "../../p2p/transport/host.ts";
 import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
-import {
-  addressesOf,
-  areLinked,
-  hostOptions,
-  startCluster,
-  startNode,
-  stopAll,
-  type TestNode,
-  until,
-  validatorsOf,
-  voteMessage,
-} from "./support.ts";
+import { addressesOf, areLinked, hostOptions, startCluster, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
-/** Validator 1 as a bare host that speaks the old protocol only: linked, and then it says nothing, not even to a ping. */
-async function linkSilently(t: Test, node: TestNode): Promise<void> {
+/** Validator 1 as a bare host that passes the handshake and takes a link on `protocol`. It then says nothing, not even to a ping. */
+async function connectSilently(t: Test, node: TestNode, protocol: string) {
   const options = hostOptions(1);
   const host = await createHost(options, () => false);
   await host.start();
   t.teardown(() => host.stop());
-  await host.handle(CONSENSUS_PROTOCOL, () => undefined);
+  await host.handle(protocol, () => undefined);
   const connection = await host.dial(multiaddr(node.network.addresses[0] ?? ""));
   const keys = {
     ownNodeKey: host.peerId.publicKey?.raw ?? new Uint8Array(),
@@ -35,8 +24,7 @@ async function linkSilently(t: Test, node: TestNode): Promise<void> {
   };
   const context = { ...options, ...keys, session: new Uint8Array(16), check: () => undefined };
   t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
-  await connection.newStream(CONSENSUS_PROTOCOL);
-  await until("the link is up", () => node.links.get(1) === true);
+  return connection;
 }
 
 t.test("two processes with one key: who is linked stays, whatever the peer ids, and both hear where the other one is", async (t) => {
@@ -61,42 +49,40 @@ t.test("two processes with one key: one that does not live any more, though its 
   const validators = validatorsOf(2);
   const node = await startNode({ validators, self: ValidatorIndex.of(0) });
   t.teardown(() => stopAll([node]));
-  await linkSilently(t, node);
+  await (await connectSilently(t, node, CONSENSUS_PROTOCOL)).newStream(CONSENSUS_PROTOCOL);
+  await until("the link is up", () => node.links.get(1) === true);
   const restarted = await startNode({ validators, self: ValidatorIndex.of(1), peers: [addressesOf(node, 0)] });
   t.teardown(() => stopAll([restarted]));
   await until("it is linked", () => restarted.links.get(0) === true);
   t.same(restarted.duplicates, [], "and nobody told it that it is a second one");
 });
 
-t.test(
-  "R16, SP11: signatures and attestations are sent to validators that know the message, and the node is notified of the others",
-  async (t) => {
-    const nodes = await startCluster(2);
-    const [first, second] = nodes as [TestNode, TestNode];
-    t.teardown(() => stopAll(nodes));
-    await until("all linked", () => areLinked(nodes));
-    const reported: Message = { type: "signatures", held: { votes: [], proposals: [], certificates: [] } };
-    first.network.send(ValidatorIndex.of(1), reported);
-    first.network.broadcast({ type: "signaturesRequest" });
-    const attestation = { type: "attestation", epoch: 3, batchId: "ab".repeat(32) } as Message;
-    first.network.broadcast(attestation);
-    await until("all messages", () => second.messages.length === 3);
-    t.same(
-      second.messages.map(({ message }) => message),
-      [reported, { type: "signaturesRequest" }, attestation],
-    );
-    t.same([...first.old, ...second.old], []);
+t.test("R16, SP11: signatures and attestations are sent to validators", async (t) => {
+  const nodes = await startCluster(2);
+  const [first, second] = nodes as [TestNode, TestNode];
+  t.teardown(() => stopAll(nodes));
+  await until("all linked", () => areLinked(nodes));
+  const reported: Message = { type: "signatures", held: { votes: [], proposals: [], certificates: [] } };
+  first.network.send(ValidatorIndex.of(1), reported);
+  first.network.broadcast({ type: "signaturesRequest" });
+  const attestation = { type: "attestation", epoch: 3, batchId: "ab".repeat(32) } as Message;
+  first.network.broadcast(attestation);
+  await until("all messages", () => second.messages.length === 3);
+  t.same(
+    second.messages.map(({ message }) => message),
+    [reported, { type: "signaturesRequest" }, attestation],
+  );
+});
 
-    const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0) });
-    t.teardown(() => stopAll([node]));
-    await linkSilently(t, node);
-    t.match(node.old, [{ type: "validator", validator: 1 }]);
-    const { queuedBytes: before } = node.network.peers[0] ?? {};
-    node.network.send(ValidatorIndex.of(1), reported);
-    node.network.broadcast({ type: "signaturesRequest" });
-    node.network.broadcast(attestation);
-    t.equal(node.network.peers[0]?.queuedBytes, before, "nothing that it would take for malformed");
-    node.network.broadcast(voteMessage(0, 1));
-    t.not(node.network.peers[0]?.queuedBytes, before);
-  },
-);
+t.test("a validator that offers only an earlier version of the link is refused, and the log says what to do", async (t) => {
+  const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0) });
+  t.teardown(() => stopAll([node]));
+  for (const protocol of ["/sealstone/consensus/1", "/sealstone/consensus/2"]) {
+    node.events.length = 0;
+    const connection = await connectSilently(t, node, protocol);
+    await until("it is disconnected", () => connection.status !== "open");
+    const refusals = node.events.filter(({ code }) => code === "peerRefused");
+    t.match(refusals, [{ detail: /^validator 1 runs a release that is too old .* Upgrade it, or first roll/ }], protocol);
+    t.not(node.links.get(1), true);
+  }
+});

@@ -25,7 +25,6 @@ import {
 import {
   BLOCK_BODY_BYTES_MAX,
   BLOCK_DECRYPTIONS_MAX,
-  RANGE_BLOCKS_MAX,
   RANGE_CERTIFICATES_MAX,
   TAIL_BYTES_MAX,
   TAIL_OPERATIONS_MAX,
@@ -318,11 +317,6 @@ const peerStatuses: fc.Arbitrary<PeerStatus> = record({
 export const syncRequests: fc.Arbitrary<SyncRequest> = fc.oneof(
   record({ type: fc.constant("status" as const) }),
   record({
-    type: fc.constant("finalBlocks" as const),
-    fromHeight: integersFrom(1).map(Height.of),
-    count: integersFrom(1, RANGE_BLOCKS_MAX),
-  }),
-  record({
     type: fc.constant("headers" as const),
     fromHeight: integersFrom(1).map(Height.of),
     last: fc.option(hashes<BlockHash>(), { nil: undefined }),
@@ -353,13 +347,6 @@ export const syncRequests: fc.Arbitrary<SyncRequest> = fc.oneof(
 
 export const syncResponses: fc.Arbitrary<SyncResponse> = fc.oneof(
   record({ type: fc.constant("status" as const), status: peerStatuses }),
-  record({
-    type: fc.constant("finalBlocks" as const),
-    blocks: fc.array(blocks, { minLength: 1, maxLength: 2 }),
-    trailingHeaders: fc.array(blockHeaders, { maxLength: 2 }),
-    commitCertificate: commitCertificates,
-  }).map((response) => ({ ...response, openings: response.blocks.map(() => []) })),
-  fc.constant<SyncResponse>({ type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [], commitCertificate: undefined }),
   record({
     type: fc.constant("headers" as const),
     headers: fc.array(blockHeaders, { minLength: 1, maxLength: 3 }),

@@ -282,26 +282,12 @@ t.test("decode: lists one beyond their limit, refused; at their limit, accepted"
     [
       "blocks of a response",
       RANGE_BLOCKS_MAX,
-      (n) =>
-        isRefused(syncResponseCodec, {
-          type: "finalBlocks",
-          blocks: many(n, block),
-          openings: many(n, []),
-          trailingHeaders: [],
-          commitCertificate: commit,
-        }),
+      (n) => isRefused(syncResponseCodec, { type: "blocks", blocks: many(n, block), openings: many(n, []) }),
     ],
     [
       "headers of a response",
       RANGE_HEADERS_MAX,
-      (n) =>
-        isRefused(syncResponseCodec, {
-          type: "finalBlocks",
-          blocks: [block],
-          openings: [[]],
-          trailingHeaders: many(n, header),
-          commitCertificate: commit,
-        }),
+      (n) => isRefused(syncResponseCodec, { type: "headers", headers: many(n, header), certificate: commit }),
     ],
     [
       "certificates of a response",

@@ -39,9 +39,6 @@ const block: Block = {
 
 t.test("SyncRequest: fields of another type, ranges without end, refused", async (t) => {
   const table: readonly (readonly [string, object])[] = [
-    ["no blocks", { type: "finalBlocks", fromHeight: 1, count: 0 }],
-    ["more blocks than a range", { type: "finalBlocks", fromHeight: 1, count: RANGE_BLOCKS_MAX + 1 }],
-    ["blocks from genesis", { type: "finalBlocks", fromHeight: 0, count: 1 }],
     ["views backwards", { type: "timeoutCertificates", fromView: 2, toView: 1 }],
     ["more views than a range", { type: "timeoutCertificates", fromView: 0, toView: RANGE_CERTIFICATES_MAX }],
     ["transactions without a hash", { type: "transactions", hashes: [] }],
@@ -70,25 +67,8 @@ t.test("SyncRequest: fields of another type, ranges without end, refused", async
 
 t.test("SyncResponse: a range without its proof, with the wrong proof, or fields of another type, refused", async (t) => {
   const table: readonly (readonly [string, object])[] = [
-    ["blocks without a proof", { type: "finalBlocks", blocks: [block], openings: [[]], trailingHeaders: [], commitCertificate: undefined }],
-    ["a proof without blocks", { type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [], commitCertificate: commit }],
-    ["headers without blocks", { type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [header], commitCertificate: undefined }],
-    [
-      "headers and a proof without blocks",
-      { type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [header], commitCertificate: commit },
-    ],
-    [
-      "a header that is refused alone",
-      { type: "finalBlocks", blocks: [block], openings: [[]], trailingHeaders: [{ ...header, height: 0 }], commitCertificate: commit },
-    ],
-    [
-      "a vote certificate as proof",
-      { type: "finalBlocks", blocks: [block], openings: [[]], trailingHeaders: [], commitCertificate: quorum },
-    ],
-    [
-      "a timeout certificate as proof",
-      { type: "finalBlocks", blocks: [block], openings: [[]], trailingHeaders: [], commitCertificate: timeout },
-    ],
+    ["a header that is refused alone", { type: "headers", headers: [{ ...header, height: 0 }], certificate: commit }],
+    ["headers under a timeout certificate", { type: "headers", headers: [header], certificate: timeout }],
     ["headers under a vote certificate", { type: "headers", headers: [header], certificate: quorum }],
     ["a proof without headers", { type: "headers", headers: [], certificate: commit }],
     ["blocks without openings", { type: "blocks", blocks: [block], openings: [] }],

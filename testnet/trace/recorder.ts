@@ -188,7 +188,7 @@ function messageOf(input: ReplicaInput): WireMessage | undefined {
     case "proposal":
       return { type: "proposal", proposal: input.proposal };
     case "signatures":
-      return input.held === undefined ? undefined : { type: "signatures", held: input.held };
+      return { type: "signatures", held: input.held };
     case "response": {
       const { requestId, response } = input;
       return response.type === "timeoutCertificates" ? { type: "response", requestId, response } : undefined;

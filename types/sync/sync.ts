@@ -3,7 +3,7 @@
  *
  *  Block sync first requests headers, from a certified block down to the requester's head, page by page, each checked by hash on arrival.
  *  It then requests the blocks from any number of peers; their decryption results may come in parts. `CHAIN_REQUESTS` use a protocol of
- *  their own, which nodes of release 35ac78c lack. Those nodes are asked with `finalBlocks` and `block`. */
+ *  their own. */
 
 import { assert, unreachable } from "../assert.ts";
 import {
@@ -53,15 +53,6 @@ export type SyncResponse =
   /** As many of the requested blocks as fit, from the first on, with their decryption results. The last block's decryption results may be
    *  incomplete, and a block that the server has not opened comes without any. */
   | { readonly type: "blocks"; readonly blocks: readonly Block[]; readonly openings: readonly (readonly DecryptionResult[])[] }
-  | {
-      readonly type: "finalBlocks";
-      readonly blocks: readonly Block[];
-      /** The decryption results of each block's sealed lane, one list per block; empty if it has no lane. */
-      readonly openings: readonly (readonly DecryptionResult[])[];
-      /** The headers from the last block up to the one that the CC certifies, since one CC may finalize more blocks than a range holds. */
-      readonly trailingHeaders: readonly BlockHeader[];
-      readonly commitCertificate: Certificate | undefined;
-    }
   | { readonly type: "block"; readonly block: Block | undefined }
   | { readonly type: "timeoutCertificates"; readonly certificates: readonly Certificate[] }
   | { readonly type: "transactions"; readonly transactions: readonly Uint8Array[] }
@@ -89,8 +80,6 @@ export function isEmptyResponse(response: SyncResponse): boolean {
       return response.headers.length === 0;
     case "blocks":
       return response.openings.length === 0;
-    case "finalBlocks":
-      return response.blocks.length === 0;
     case "block":
       return response.block === undefined;
     case "timeoutCertificates":
@@ -110,7 +99,7 @@ export function isEmptyResponse(response: SyncResponse): boolean {
   }
 }
 
-/** What nodes of release 35ac78c do not understand. */
+/** The requests that travel on a protocol of their own. */
 export const CHAIN_REQUESTS: ReadonlySet<SyncRequest["type"]> = new Set(["headers", "blocks", "snapshot", "parts", "keygen"]);
 
 const statusType = ssz.container(
@@ -141,16 +130,6 @@ function responseToSsz(response: SyncResponse, { toSsz: headerToSsz }: HeaderFor
   switch (response.type) {
     case "status":
       return { ...flat, status: [{ ...response.status, finalHash: hashToBytes(response.status.finalHash) }] };
-    case "finalBlocks": {
-      const proof = response.commitCertificate;
-      return {
-        ...flat,
-        blocks: response.blocks.map(blockCodec.encode),
-        openings: response.openings.map(decryptionsCodec.encode),
-        headers: response.trailingHeaders.map(headerToSsz),
-        certificates: proof === undefined ? [] : [certificateToSsz(proof)],
-      };
-    }
     case "headers": {
       const proof = response.certificate;
       return { ...flat, headers: response.headers.map(headerToSsz), certificates: proof === undefined ? [] : [certificateToSsz(proof)] };
@@ -197,10 +176,10 @@ function responseFromSsz(value: ResponseSsz, { fromSsz: headerFromSsz }: HeaderF
     const decoded = decryptionsCodec.decode(bytes);
     return decoded.ok ? decoded.value : undefined;
   });
-  const trailingHeaders = decodeAll(value.headers, headerFromSsz);
+  const headers = decodeAll(value.headers, headerFromSsz);
   const certificates = decodeAll(value.certificates, certificateFromSsz);
   const [status] = value.status;
-  if (type === undefined || blocks === undefined || openings === undefined || trailingHeaders === undefined || certificates === undefined)
+  if (type === undefined || blocks === undefined || openings === undefined || headers === undefined || certificates === undefined)
     return undefined;
   const [firstBlock] = blocks;
   const [firstCertificate] = certificates;
@@ -219,16 +198,10 @@ function responseFromSsz(value: ResponseSsz, { fromSsz: headerFromSsz }: HeaderF
           oldestHeight: Height.of(status.oldestHeight),
         },
       };
-    case "finalBlocks": {
-      const isProven =
-        blocks.length > 0 ? certificates.length === 1 && isFinalityKind(firstCertificate?.ballot.kind) : certificates.length === 0;
-      if (!isProven || openings.length !== blocks.length || (uses !== "boc" && uses !== "bohc" && uses !== "")) return undefined;
-      return { type, blocks, openings, trailingHeaders, commitCertificate: firstCertificate };
-    }
     case "headers":
       if (certificates.length > 1 || (uses !== "h" && uses !== "hc" && uses !== "")) return undefined;
       if (firstCertificate !== undefined && !isFinalityKind(firstCertificate.ballot.kind)) return undefined;
-      return { type, headers: trailingHeaders, certificate: firstCertificate };
+      return { type, headers, certificate: firstCertificate };
     case "blocks": {
       const isPart = uses === "o" && openings.length === 1;
       return isPart || ((uses === "bo" || uses === "") && openings.length === blocks.length) ? { type, blocks, openings } : undefined;
@@ -244,7 +217,7 @@ function responseFromSsz(value: ResponseSsz, { fromSsz: headerFromSsz }: HeaderF
     case "snapshot":
       if ((uses !== "hct" && uses !== "") || certificates.length > 1 || (uses === "hct" && !isFinalityKind(firstCertificate?.ballot.kind)))
         return undefined;
-      return { type, headers: trailingHeaders, certificate: firstCertificate, manifest: value.transactions };
+      return { type, headers, certificate: firstCertificate, manifest: value.transactions };
     case "parts":
       return uses === "t" || uses === "" ? { type, parts: value.transactions } : undefined;
     case "keygen":
@@ -315,8 +288,7 @@ export const syncResponseCodec: Codec<SyncResponse> = eitherCodec({
   later: endingResponseCodec,
   needsLater(response) {
     if (response.type === "boundaries") return true;
-    if (response.type === "headers" || response.type === "snapshot") return response.headers.some(({ end }) => end !== undefined);
-    return response.type === "finalBlocks" && response.trailingHeaders.some(({ end }) => end !== undefined);
+    return (response.type === "headers" || response.type === "snapshot") && response.headers.some(({ end }) => end !== undefined);
   },
 });
 

@@ -9,10 +9,10 @@ import { BLOCK_DECRYPTIONS_MAX, BODY_REQUEST_TRANSACTIONS_MAX, RANGE_BLOCKS_MAX,
 /** Parts per request. A part is usually 64 KiB. */
 export const PARTS_ASKED_MAX = 64;
 
-/** Requests and responses share their type numbers. */
-export const REQUEST_TYPES: readonly SyncRequest["type"][] = [
+/** Requests and responses share their type numbers. Number 1 is no longer in use. */
+export const REQUEST_TYPES: readonly (SyncRequest["type"] | undefined)[] = [
   "status",
-  "finalBlocks",
+  undefined,
   "block",
   "timeoutCertificates",
   "transactions",
@@ -37,8 +37,6 @@ function requestToSsz(request: SyncRequest): RequestSsz {
   switch (request.type) {
     case "status":
       return flat;
-    case "finalBlocks":
-      return { ...flat, from: request.fromHeight, to: request.count };
     case "headers":
       return { ...flat, from: request.fromHeight, hashes: request.last === undefined ? [] : [hashToBytes(request.last)] };
     case "blocks":
@@ -65,10 +63,6 @@ function requestFromSsz(value: RequestSsz): SyncRequest | undefined {
   const [first] = value.hashes;
   const isRangeless = value.from === 0 && value.to === 0;
   if (type === "status") return isRangeless && first === undefined ? { type } : undefined;
-  if (type === "finalBlocks") {
-    const isBounded = value.to > 0 && value.to <= RANGE_BLOCKS_MAX && value.from > 0 && first === undefined;
-    return isBounded ? { type, fromHeight: Height.of(value.from), count: value.to } : undefined;
-  }
   if (type === "timeoutCertificates") {
     const isBounded = value.to >= value.from && value.to - value.from < RANGE_CERTIFICATES_MAX && first === undefined;
     return isBounded ? { type, fromView: View.of(value.from), toView: View.of(value.to) } : undefined;
@@ -114,8 +108,6 @@ export type SyncRequest =
   /** Blocks of consecutive heights from `fromHeight` on, with their decryption results. If `openingsFrom` is above 0, only the decryption
    *  results of the single named block, from that position on. */
   | { readonly type: "blocks"; readonly fromHeight: Height; readonly hashes: readonly BlockHash[]; readonly openingsFrom: number }
-  /** Final blocks from `fromHeight` on, ascending, at most `count`, with a CC that proves the last of them. */
-  | { readonly type: "finalBlocks"; readonly fromHeight: Height; readonly count: number }
   /** One block by hash, final or not. */
   | { readonly type: "block"; readonly hash: BlockHash }
   /** Timeout certificates of views in [fromView, toView]. */

@@ -2,9 +2,9 @@
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { Block, BlockHeader } from "../../../types/blocks/block.ts";
-import type { BlockHash, Height, ValidatorIndex } from "../../../types/ids.ts";
+import type { BlockHash, Height } from "../../../types/ids.ts";
 import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealing.ts";
-import type { PeerKey, Sender } from "../../../types/sender.ts";
+import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 
@@ -45,9 +45,6 @@ export interface CatchUp {
   certified: HeaderSync | undefined;
   /** E25: the latest request for a page of headers below the checkpoint. */
   walking: SyncRequest | undefined;
-  /** R16: validators of an older release that connected while we were below the checkpoint. They are not announced again, so they are
-   *  passed to consensus afterwards. */
-  readonly olderValidators: Map<ValidatorIndex, Sender>;
   /** How many peers were asked for a nearer certificate than that of `final`. */
   proofsAsked: number;
   /** The last request for a proof failed, so certified blocks are fetched before peers' claims are followed again. */
@@ -76,7 +73,6 @@ export function createCatchUp(height: Height): CatchUp {
     mark: { finalHeight: height, executedHeight: height },
     walking: undefined,
     slowOpenings: 0,
-    olderValidators: new Map(),
     isStuck: false,
     hasProofFailed: false,
   };

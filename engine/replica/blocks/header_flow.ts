@@ -231,9 +231,6 @@ function finish(context: Context, { certificate, chain, tail, from }: HeaderSync
   if (lowest.header.parentHash !== head.blockHash && isBelowCheckpoint(context)) checkpoint.noteOtherChain();
   // E6: under a valid certificate, too, a tail block never becomes final.
   if (lowest.header.parentHash === head.blockHash && !isTail(lowest.header)) queueProven(context, { blocks, certificate, tail });
-  if (isBelowCheckpoint(context)) return;
-  for (const older of catchUp.olderValidators.values()) context.feed({ type: "signatures", from: older, held: undefined });
-  catchUp.olderValidators.clear();
 }
 
 /** The header chain has reached a block that consensus holds. */

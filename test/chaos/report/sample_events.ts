@@ -34,7 +34,6 @@ export function recordOf(view: number, fields: Partial<SafetyRecord>): SafetyRec
 
 const REQUESTS: readonly SyncRequest[] = [
   { type: "status" },
-  { type: "finalBlocks", fromHeight: Height.of(5), count: 16 },
   { type: "headers", fromHeight: Height.of(5), last: undefined },
   { type: "headers", fromHeight: Height.of(5), last: hashOf(91) },
   { type: "blocks", fromHeight: Height.of(5), hashes: [hashOf(91), hashOf(92)], openingsFrom: 0 },
@@ -47,13 +46,6 @@ const STATUS = { epoch: Epoch.of(1), view: View.of(12), finalHeight: Height.of(6
 
 const RESPONSES: readonly SyncResponse[] = [
   { type: "status", status: STATUS },
-  {
-    type: "finalBlocks",
-    blocks: [blockOf(FIELDS)],
-    openings: [[{ type: "seed", seed: bytesOf(5, 32) }]],
-    trailingHeaders: [headerOf({ ...FIELDS, height: 8, view: 13 })],
-    commitCertificate: certificateOf("commit", { view: 13, height: 8, block: 92 }),
-  },
   { type: "headers", headers: [headerOf(FIELDS)], certificate: certificateOf("commit", { view: 13, height: 8, block: 92 }) },
   { type: "blocks", blocks: [blockOf(FIELDS)], openings: [[{ type: "seed", seed: bytesOf(5, 32) }]] },
   { type: "blocks", blocks: [], openings: [[{ type: "seed", seed: bytesOf(5, 32) }]] },

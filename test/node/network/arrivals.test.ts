@@ -29,7 +29,6 @@ function receiver(): { readonly told: string[]; readonly handlers: ArrivalHandle
       onPeerStatus: note("status"),
       onPeerGone: note("gone"),
       onValidatorLink: note("link"),
-      onOldRelease: note("old release"),
       onDuplicateNode: note("rival"),
       onEvent: note("event"),
       wantsGossip: () => false,

@@ -7,7 +7,7 @@ import { createSyncServer } from "../../../node/network/sync_server.ts";
 import type { PeerInfo } from "../../../p2p/interface.ts";
 import type { Block } from "../../../types/blocks/block.ts";
 import { type BlockHash, Epoch, Height, type TransactionHash, View } from "../../../types/ids.ts";
-import { RANGE_BLOCKS_MAX, RANGE_BYTES_MAX, RANGE_HEADERS_MAX } from "../../../types/limits.ts";
+import { RANGE_BYTES_MAX, RANGE_HEADERS_MAX } from "../../../types/limits.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
@@ -87,83 +87,15 @@ async function blocksOf(server: ReturnType<typeof serverOver>, { from, to, openi
   return { heights: response.blocks.map(({ header }) => Number(header.height)), openings: response.openings.map(({ length }) => length) };
 }
 
-async function rangeOf(server: ReturnType<typeof serverOver>, fromHeight: number, count: number) {
-  const response = await server({ type: "finalBlocks", fromHeight: Height.of(fromHeight), count });
-  if (response.type !== "finalBlocks") throw new Error("another type");
-  const { blocks, trailingHeaders, commitCertificate } = response;
-  return {
-    heights: blocks.map(({ header }) => Number(header.height)),
-    trailing: trailingHeaders.map(({ height }) => Number(height)),
-    proof: commitCertificate?.ballot.blockHash,
-  };
-}
-
-t.test("createSyncServer: a range, ends at the last block that its own certificate proves", async (t) => {
-  const server = serverOver({ finalHeight: 10, isProven: (height) => height % 3 === 0 });
-  const nothing = { heights: [], trailing: [], proof: undefined };
-  t.same(await rangeOf(server, 1, 100), { heights: [1, 2, 3, 4, 5, 6, 7, 8, 9], trailing: [], proof: "9" });
-  t.same(await rangeOf(server, 2, 3), { heights: [2, 3], trailing: [], proof: "3" });
-  t.same(await rangeOf(server, 4, 1), { heights: [4], trailing: [5, 6], proof: "6" }, "no proven block in the range");
-  t.same(await rangeOf(server, 10, 5), nothing, "the block of the certificate is not here yet");
-  t.same(await rangeOf(server, 11, 5), nothing, "nothing above the head");
-});
-
-t.test("createSyncServer: one certificate over more than a range holds, full blocks that fit, then headers up to its block", async (t) => {
-  const reads: number[] = [];
-  const many = serverOver({ finalHeight: 700, reads, isProven: (height) => height === 700 });
-  const range = (first: number, last: number) => Array.from({ length: last - first + 1 }, (_, index) => first + index);
-  t.same(await rangeOf(many, 1, RANGE_BLOCKS_MAX), { heights: range(1, 256), trailing: range(257, 700), proof: "700" });
-  t.equal(reads.length, 700);
-  t.same(await rangeOf(many, 257, RANGE_BLOCKS_MAX), { heights: range(257, 512), trailing: range(513, 700), proof: "700" });
-  t.equal(reads.length, 700 + 256, "headers served before are not read again");
-  t.same(await rangeOf(many, 513, RANGE_BLOCKS_MAX), { heights: range(513, 700), trailing: [], proof: "700" });
-  const large = serverOver({ finalHeight: 5, bodyBytes: RANGE_BYTES_MAX - 10_000, isProven: (height) => height === 5 });
-  t.same(await rangeOf(large, 1, 100), { heights: [1], trailing: [2, 3, 4, 5], proof: "5" });
-});
-
-t.test("createSyncServer: headers, never more than their limit", async (t) => {
-  const end = 1 + RANGE_HEADERS_MAX;
-  const server = (finalHeight: number) => serverOver({ finalHeight, isProven: (height) => height === finalHeight });
-  t.equal((await rangeOf(server(end), 1, 1)).trailing.length, RANGE_HEADERS_MAX);
-  t.same((await rangeOf(server(end + 1), 1, 1)).heights, []);
-});
-
-t.test("createSyncServer: large blocks or pruned heights, the range stays within its bytes and is contiguous", async (t) => {
+t.test("createSyncServer: large blocks or pruned heights, the response stays within its bytes and is contiguous", async (t) => {
   const server = serverOver({ finalHeight: 50, bodyBytes: RANGE_BYTES_MAX / 4, isProven: () => true });
-  t.same((await rangeOf(server, 1, 50)).heights, [1, 2, 3]);
-  t.same((await rangeOf(serverOver({ finalHeight: 50, oldestHeight: 20, isProven: () => true }), 5, 5)).heights, []);
+  t.same((await blocksOf(server, { from: 1, to: 50 })).heights, [1, 2, 3]);
+  t.same((await blocksOf(serverOver({ finalHeight: 50, oldestHeight: 20, isProven: () => true }), { from: 5, to: 9 })).heights, []);
 });
 
-t.test("createSyncServer: sealed lanes, decryption results beside their blocks, and nothing that is not open here", async (t) => {
-  const server = serverOver({ finalHeight: 9, sealedCount: 2, executedHeight: 6, isProven: () => true });
-  const response = await server({ type: "finalBlocks", fromHeight: Height.of(4), count: 9 });
-  if (response.type !== "finalBlocks") throw new Error("another type");
-  t.same(
-    response.openings.map((openings) => openings.map((opening) => opening.type === "seed" && opening.seed[0])),
-    [4, 5, 6].map((height) => [height, height]),
-  );
-  t.equal(response.blocks.length, 3);
-  t.same((await rangeOf(server, 7, 3)).heights, []);
-  for (const counts of [{ bundleCount: 1 }, { sealedCount: 2, bundleCount: 1 }]) {
-    const built = serverOver({ finalHeight: 9, ...counts, executedHeight: 6, isProven: () => true });
-    t.same((await rangeOf(built, 4, 9)).heights, [4, 5, 6], "a bundle is opened like a lane");
-  }
-  const many = serverOver({
-    finalHeight: 3,
-    sealedCount: 2_048,
-    executedHeight: 3,
-    bodyBytes: RANGE_BYTES_MAX - 100_000,
-    isProven: () => true,
-  });
-  t.same((await rangeOf(many, 1, 3)).heights, [1], "seeds count: a second block would not fit");
-  const full = serverOver({
-    finalHeight: 3,
-    sealedCount: 2_048,
-    executedHeight: 3,
-    bodyBytes: RANGE_BYTES_MAX - 50_000,
-    isProven: () => true,
-  });
-  t.same((await rangeOf(full, 1, 3)).heights, [], "not even the first");
+t.test("createSyncServer: lanes and bundles, decryption results only of the blocks that are open here", async (t) => {
+  const server = serverOver({ finalHeight: 9, sealedCount: 2, bundleCount: 1, executedHeight: 6, isProven: () => true });
+  t.same(await blocksOf(server, { from: 5, to: 7 }), { heights: [5, 6, 7], openings: [3, 3, 0] });
 });
 
 t.test("createSyncServer: decryption results that fill several responses, come in parts, never a bare block", async (t) => {

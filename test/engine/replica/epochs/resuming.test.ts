@@ -18,7 +18,7 @@ t.test("R17: whoever stopped after a start that an operator vouched for does not
   const { replica, take } = createTestOracle(cluster, { node: SELF, peers: { [peerOf(1)]: peerAt(cluster, 1) }, resumesSigning: true });
   const sender = (index: number) => ({ type: "validator", validator: ValidatorIndex.of(index), peer: peerOf(index) }) as const;
 
-  for (const index of [0, 1]) take({ type: "signatures", from: sender(index), held: undefined });
+  for (const index of [0, 1]) take({ type: "signatures", from: sender(index), held: { votes: [], proposals: [], certificates: [] } });
   t.match(replica.status, { hasStoppedSigning: false, isResuming: false });
   take({ type: "vote", from: sender(0), vote: signVote(fixture, SELF, timeoutPayload(Epoch.ZERO, View.of(5))) });
   t.match(replica.status, { hasStoppedSigning: true, isResuming: false }, "somebody else has its key");
