@@ -200,8 +200,6 @@ export interface ConsensusOptions {
   readonly recovered: RecoveredConsensus;
   /** The operator confirms that no other process uses our key, and asks to resume signing (R17). */
   readonly resumesSigning?: boolean | undefined;
-  /** True if the remote signer is of an older release, which stores no blocks (RS21). */
-  readonly hasOlderSigner?: (() => boolean) | undefined;
   /** Undefined if the epoch begins with genesis. */
   readonly start?: EpochStart | undefined;
   /** Returns the height at which fast finality is activated, once we have executed it. Without this option no block is fast (FF15). */

@@ -16,7 +16,7 @@ import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, pe
 import { isStandIn, isTooOld, noteRefusal, timeOfOwnBlock } from "./old_blocks.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
 import { payloadOnGivingUp, type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
-import { isCommitInherited, isFastVotePostponed } from "./takeover.ts";
+import { isCommitInherited } from "./takeover.ts";
 
 /** The longest wait before a clock that is out of range is checked again. */
 const CLOCK_RECHECK_MS_MAX = 1_000;
@@ -78,7 +78,6 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   // A fast vote can finalize the block in one round. fast_blocks.ts says which blocks qualify.
   const isFast = isFastBlock(machine, header, parentOf(machine, block));
   // With an older remote signer, we fast-vote for our own block only after a peer has, so that a crash cannot lose the only copy.
-  if (isFast && isFastVotePostponed(machine, block)) return undefined;
   if (isStandIn(machine, header)) machine.timeFloor.standInView = header.view;
   persist(machine, header.view, { votedHash: block.blockHash, votedHeight: header.height, ...(isFast && { isVoteFast: true }) });
   cast(machine, {

@@ -4,10 +4,8 @@
  *  A TC is a quorum of timeouts, and a CC a quorum of commit votes. A validator that has cast a fast vote may not time out, and can end the
  *  view only with a keep vote, for which the others need the block. */
 
-import { thresholdsOf } from "../types/votes/fast_finality.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import { timeoutPayload, type VotePayload } from "../types/votes/vote.ts";
-import type { TreeBlock } from "./block_tree.ts";
 import { canSign, type Machine, weightOf } from "./machine.ts";
 
 /** True if a node that has just taken over should time out at once: the view has no block, and an honest validator has timed out. The new
@@ -30,16 +28,6 @@ export function isCommitInherited({ options, records }: Machine, { view, height,
  *  validated yet must not crowd out the older votes that it waits for (RS19). */
 export const isCommitResendable = ({ options, tree }: Machine, { committedHash }: SafetyRecord): boolean =>
   options.recovered.inherited === undefined || tree.get(committedHash)?.body === "valid";
-
-/** True if the fast vote for our own block must wait for another validator's. An older remote signer records the vote but not the block. If
- *  this node then failed before anyone had the block, its successor could neither time out nor keep the block (RS21). */
-export function isFastVotePostponed(machine: Machine, { blockHash, proposal }: TreeBlock): boolean {
-  const { epoch, view, height, proposer } = proposal.header;
-  const { hasOlderSigner, validators } = machine.options;
-  if (proposer !== machine.self || hasOlderSigner?.() !== true) return false;
-  const isVotedByAnother = machine.votes.slotsFor({ kind: "fastVote", epoch, view, height, blockHash }).length > 0;
-  return !isVotedByAnother && weightOf(machine, [proposer]) < thresholdsOf(validators).quorum;
-}
 
 /** True if more than a third of the weight, and so an honest validator, has voted for `payload`. Only votes that came over their signer's
  *  own link count, since their signatures are not verified yet. */

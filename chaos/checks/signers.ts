@@ -1,7 +1,7 @@
 /** Validators with a remote signer. RS2 No two signatures that a signer has released are evidence, whoever asked and whether or not they
  *  were sent. RS3 Each was on its disk first. RS4, RS6, RS10 An honest node is refused only for want of the lease, and never stops its
- *  signer. RS19 The block of each released vote or keep is on that signer's disk. RS21 If it stores none, the node has stored that of a
- *  fast vote. RS10 A node sends a vote or keep only for a block that it has stored. */
+ *  signer. RS19 The block of each released vote or keep is on that signer's disk.
+ *  RS10 A node sends a vote or keep only for a block that it has stored. */
 
 import { namesBlock } from "../../types/votes/skip.ts";
 import type { VotePayload } from "../../types/votes/vote.ts";
@@ -82,7 +82,7 @@ export function createSignersChecker(scenario: Scenario): Checker {
   const stored = new Set<string>();
 
   function onReleased(
-    { atUs, validator, node }: TraceEventOf<"signer">,
+    { atUs, validator }: TraceEventOf<"signer">,
     { payload, isRecorded, isHostile, hasBlock }: Extract<SignerEvent, { type: "released" }>,
   ): Violation | undefined {
     const key = `${validator} ${payload.epoch} ${payload.view}`;
@@ -94,9 +94,7 @@ export function createSignersChecker(scenario: Scenario): Checker {
     if (earlier.some((each) => each.kind === payload.kind && each.blockHash === payload.blockHash)) return undefined;
     released.set(key, [...earlier, payload]);
     if (isHostile || payload.kind === "proposal" || !needsBlock({ ...payload, kind: payload.kind })) return undefined;
-    if (hasBlock === false) return reportUnrecorded(atUs, [validator], `${what}, and that block is not on its disk.`);
-    const isUnstored = hasBlock === undefined && payload.kind === "fastVote" && !stored.has(`${node} ${payload.blockHash}`);
-    return isUnstored ? reportInvalid(atUs, [validator], `${what} before node ${node} had stored that block.`) : undefined;
+    return hasBlock === false ? reportUnrecorded(atUs, [validator], `${what}, and that block is not on its disk.`) : undefined;
   }
 
   function onSigner(event: TraceEventOf<"signer">): Violation | undefined {

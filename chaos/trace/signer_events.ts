@@ -30,7 +30,7 @@ export interface NodeHealth {
 
 export type SignerEvent =
   /** A signature leaves the signer. `isRecorded`: its disk covers it. `isHostile`: no replica has asked for it. `hasBlock`:
-   *  its disk has the block that the signature names, or proof that the view is final; undefined if it stores no blocks (RS21). */
+   *  its disk has the block that the signature names, or proof that the view is final. */
   | {
       readonly type: "released";
       readonly payload: SignedPayload;

@@ -37,7 +37,7 @@ import type { Context, Recheck } from "./context.ts";
 import { createEpochContext, type EpochContext, type EpochMembership } from "./epoch_context.ts";
 import { createEpochs, type EpochOptions, type Epochs, isNewlyNamed, membershipOf } from "./epochs/epochs.ts";
 import { createReports } from "./epochs/report_flow.ts";
-import { createLease, hasOlderSigner } from "./lease/lease.ts";
+import { createLease } from "./lease/lease.ts";
 import type { LedgerClient } from "./ledger/client.ts";
 import { createOutbox } from "./outbox.ts";
 import { createSealing, type Sealing, type SealingOptions } from "./sealing/sealing.ts";
@@ -70,7 +70,6 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   const lease = createLease({ self, own: epochs?.own });
   const fullNode = {
     ...options,
-    hasOlderSigner: () => hasOlderSigner(lease),
     self: undefined,
     epochs: epochs && { ...epochs, own: undefined },
     recovered: { ...recovered, consensus: { ...recovered.consensus, records: [], stop: undefined } },
@@ -79,7 +78,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
   return assemble(fullNode, { feed, lease });
 }
 
-function assemble(options: ReplicaOptions & { readonly hasOlderSigner?: () => boolean }, given: Pick<Context, "feed" | "lease">): Context {
+function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease">): Context {
   const { ledger, recovered } = options;
   const application = ledger.view;
   const parts = { ...options, timeFloor: new TimeFloor() };

@@ -40,7 +40,6 @@ export function createEpochContext(
     readonly ledger: { readonly view: ApplicationView };
     readonly timeFloor: TimeFloor;
     readonly resumesSigning?: boolean;
-    readonly hasOlderSigner?: () => boolean;
   },
   membership: EpochMembership,
   recovered: RecoveredConsensus,
@@ -57,7 +56,6 @@ export function createEpochContext(
       recovered: membership.start === undefined ? recovered : ofEpoch(recovered, membership.domain),
       resumesSigning: parts.resumesSigning,
       timeFloor: parts.timeFloor,
-      hasOlderSigner: parts.hasOlderSigner,
       fastFromHeight: () => parts.ledger.view.query("fastFromHeight"),
       changesAt: (height) => parts.ledger.view.query("changesAt", height),
     }),

@@ -44,8 +44,8 @@ export type SignerChange =
   | { readonly type: "record"; readonly record: SafetyRecord };
 
 export type SignerInput =
-  /** `node` is its position in `nodes`. A later connection has a higher number. RS21: an older node has said no `hello`. */
-  | { readonly type: "message"; readonly connection: number; readonly node: number; readonly isOlder?: boolean; readonly message: ToSigner }
+  /** `node` is its position in `nodes`. A later connection has a higher number. */
+  | { readonly type: "message"; readonly connection: number; readonly node: number; readonly message: ToSigner }
   | { readonly type: "closed"; readonly connection: number }
   /** Every 50 ms. */
   | { readonly type: "tick" };
@@ -82,7 +82,7 @@ export interface SignerOptions {
   readonly bls: BlsBackend;
   /** Parses a blob's announcement, and returns what its receipt signs. It is an argument, since the engine imports no module. */
   readonly blobBytesOf?: ((announcement: Uint8Array) => Uint8Array | undefined) | undefined;
-  /** RS16. Nodes of release 0.4.0 show too few certificates for it. */
+  /** RS16: sign only in views that a certificate admits. */
   readonly requiresProofs?: boolean;
   /** RS16: the operator says that the chain has no fast finality. */
   readonly refusesFastVotes?: boolean;

@@ -15,8 +15,6 @@ const HANDOVER_MS = 5_000;
 export interface LinkedNode {
   readonly index: number;
   readonly connection: number;
-  /** RS21: it is of release 0.5.0 or earlier. Its `hasQuorum` counts only while it holds the lease, since it omits warm connections. */
-  readonly isOlder: boolean;
   /** Undefined until it reports, and again after it has lost the lease. */
   latest: { readonly report: NodeReport; readonly atMs: number } | undefined;
 }
@@ -95,12 +93,10 @@ function nextHolder(lease: Lease, nowMs: number): Candidate | undefined {
   const standbys = standbysOf(lease, nowMs);
   const own = lease.holder?.node.latest?.report;
   if (own === undefined) return standbys[0];
-  return standbys.find((standby) => isInStep(standby, own.finalHeight) && (mayHaveQuorum(standby) || !own.hasQuorum));
+  return standbys.find((standby) => isInStep(standby, own.finalHeight) && (standby.report.hasQuorum || !own.hasQuorum));
 }
 
 const isInStep = ({ report }: Candidate, height: number): boolean => report.finalHeight + IN_STEP_BLOCKS >= height;
-
-const mayHaveQuorum = ({ node, report }: Candidate): boolean => report.hasQuorum || node.isOlder;
 
 /** The nodes without the lease that can work, the best first. The sort is stable, so the first in the configuration wins a tie. */
 function standbysOf(lease: Lease, nowMs: number): Candidate[] {
@@ -114,7 +110,7 @@ function standbysOf(lease: Lease, nowMs: number): Candidate[] {
   return standbys.sort(
     (left, right) =>
       Number(isInStep(right, highest)) - Number(isInStep(left, highest)) ||
-      Number(mayHaveQuorum(right)) - Number(mayHaveQuorum(left)) ||
+      Number(right.report.hasQuorum) - Number(left.report.hasQuorum) ||
       Number(isAskedFor(right)) - Number(isAskedFor(left)) ||
       right.report.finalHeight - left.report.finalHeight,
   );

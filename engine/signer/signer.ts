@@ -64,13 +64,13 @@ class Signer implements SignerMachine {
     return { block: this.#block, change: this.#change, droppedBlocks, effects: this.#effects };
   }
 
-  #onMessage({ connection, node: index, isOlder = false, message }: Extract<SignerInput, { type: "message" }>, nowMs: number): void {
+  #onMessage({ connection, node: index, message }: Extract<SignerInput, { type: "message" }>, nowMs: number): void {
     assert(index < this.#newest.length, "RS7: the driver admits only the configured nodes");
     if (message.type === "handover") {
       this.#onHandover({ node: index, connection, nowMs });
       return;
     }
-    const node = this.#link({ index, connection, isOlder });
+    const node = this.#link({ index, connection });
     if (node === undefined) this.#effects.push({ type: "close", connection });
     else this.#onNodeMessage(node, message, nowMs);
   }
@@ -120,7 +120,7 @@ class Signer implements SignerMachine {
     }
   }
 
-  /** RS19, RS21: a repetition may bring the block of a vote that a node of release 0.5.0 has had recorded. */
+  /** RS19: a repetition may bring the block of a vote that was recorded without it. */
   #storeBlockOf(request: SignRequest, lease: number): void {
     if (request.kind !== "vote" || request.block === undefined || request.ballot.kind === "commit" || !namesBlock(request.ballot)) return;
     const { kind: _, ...name } = request.ballot;
@@ -129,14 +129,14 @@ class Signer implements SignerMachine {
   }
 
   /** RS7: a node's newer connection replaces its older one. Undefined for a connection that was replaced or has closed. */
-  #link({ index, connection, isOlder }: Omit<LinkedNode, "latest">): LinkedNode | undefined {
+  #link({ index, connection }: Omit<LinkedNode, "latest">): LinkedNode | undefined {
     const present = this.#lease.nodes[index];
     if (present?.connection === connection) return present;
     if (connection <= (this.#newest[index] ?? -1)) return undefined;
     if (present !== undefined) this.#effects.push({ type: "close", connection: present.connection });
     this.#unlink(present);
     this.#newest[index] = connection;
-    this.#lease.nodes[index] = { index, connection, isOlder, latest: undefined };
+    this.#lease.nodes[index] = { index, connection, latest: undefined };
     return this.#lease.nodes[index];
   }
 

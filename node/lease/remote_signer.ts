@@ -11,8 +11,6 @@ import { createLeaseRequests, type LeaseRequests } from "./requests.ts";
 export const createRemoteSigner = (access: SignerAccess, log: Pick<Logger, "info" | "warn">, connect = connectSigner): RemoteSigner =>
   new LeaseHolder({ access, log, connect });
 
-const OLDER_SIGNER = "the signer stores no blocks, so a takeover can leave the chain waiting for this node; upgrade the signer";
-
 interface Options {
   readonly access: SignerAccess;
   readonly log: Pick<Logger, "info" | "warn">;
@@ -76,7 +74,6 @@ class LeaseHolder implements RemoteSigner {
       onGranted: (grant) => {
         this.#setGrant(grant);
         log.info({ lease: grant.lease, epoch: grant.epoch }, "got the signer's lease");
-        if (grant.blocks === undefined) log.warn(OLDER_SIGNER);
         node.submit({ type: "leaseGranted", grant });
       },
       onLost: (reason) => {

@@ -29,23 +29,16 @@ export function createLeaseRequests(
   client: Pick<SignerClient, "sign" | "show" | "fetch" | "stop">,
   node: Pick<LeaseNode, "submit" | "broadcast">,
 ): LeaseRequests {
-  /** Both are short: the first empties with each write, and the client gives the lease up when too many ballots wait. */
-  const unsent: { readonly after: Ballot | undefined; readonly send: () => void }[] = [];
+  /** It is short, since the client gives the lease up when too many ballots wait. */
   const ballots: Ballot[] = [];
   let present: { readonly epoch: Epoch; readonly self: ValidatorIndex | undefined } | undefined;
   let isOver = false;
 
   function advance(): void {
-    while (!isOver && unsent.length > 0 && unsent[0]?.after?.isWritten !== false) unsent.shift()?.send();
     for (let [first] = ballots; !isOver && first?.isWritten === true && first.signature !== undefined; [first] = ballots) {
       ballots.shift();
       if (epochOf(first.effect) === present?.epoch) release(first, first.signature, node);
     }
-  }
-
-  function enqueue(send: () => void, after?: Ballot): void {
-    unsent.push({ after, send });
-    advance();
   }
 
   function requestBallot(effect: BallotEffect): void {
@@ -57,13 +50,11 @@ export function createLeaseRequests(
         ? ({ kind: "vote", ballot: effect.ballot, admittedBy, ...(effect.block && { block: effect.block }) } as const)
         : ({ kind: "proposal", header: effect.header, admittedBy } as const);
     ballots.push(ballot);
-    const send = async (): Promise<void> => {
-      const result = await client.sign(request);
+    void client.sign(request).then((result) => {
       // After a refusal the client ends the lease (RS11).
       if (result.ok) ballot.signature = result.signature;
       advance();
-    };
-    enqueue(() => void send(), effect.type === "signVote" && effect.awaitsWrite === true ? ballot : undefined);
+    });
   }
 
   async function requestMessage({ id, request }: Extract<ReplicaEffect, { readonly type: "signMessage" }>): Promise<void> {
@@ -73,15 +64,13 @@ export function createLeaseRequests(
 
   return {
     note(effect) {
+      if (isOver) return;
       if (effect.type === "epochBegan") present = { epoch: effect.domain.epoch, self: effect.self };
       else if (effect.type === "signVote" || effect.type === "signProposal") requestBallot(effect);
-      else if (effect.type === "signMessage") enqueue(() => void requestMessage(effect));
-      else if (effect.type === "showSigner") enqueue(() => client.show(effect.proof));
-      else if (effect.type === "fetchSignerBlock") enqueue(() => client.fetch(effect.blockHash));
-      else if (effect.type === "signingStop" && effect.change.type === "stopped") {
-        const { stop } = effect.change;
-        enqueue(() => client.stop(stop));
-      }
+      else if (effect.type === "signMessage") void requestMessage(effect);
+      else if (effect.type === "showSigner") client.show(effect.proof);
+      else if (effect.type === "fetchSignerBlock") client.fetch(effect.blockHash);
+      else if (effect.type === "signingStop" && effect.change.type === "stopped") client.stop(effect.change.stop);
     },
     onWritten(effect) {
       const ballot = ballots.findLast((each) => each.effect === effect);

@@ -21,6 +21,7 @@ import type { SigningStop } from "../../types/votes/signing_stop.ts";
 import type { Logger } from "../operator/logger.ts";
 import { HANDSHAKE_MS } from "./channel.ts";
 import { dialSigner, type SignerLink } from "./dial.ts";
+import { HELLO_ID } from "./wire.ts";
 
 export interface SignerClient {
   /** Never rejects. `noLease` at once without the lease, and for all that waits when it is lost. */
@@ -82,6 +83,7 @@ export function askHandover(access: SignerAccess): Promise<HandoverOutcome> {
 }
 
 const HANDOVER_ANSWER_MS = 15_000;
+const SIGNER_TOO_OLD = "the signer runs a release that is too old for this node; upgrade the signer";
 const REDIAL_MS = 200;
 const WATCH_MS = 50;
 /** RS11: less than the whole lease, so that our links are normally gone before the standby dials. */
@@ -194,6 +196,8 @@ class Client implements SignerClient {
   }
 
   #onMessage(message: FromSigner): void {
+    // RS21: only a signer that does not know the hello answers it.
+    if (message.type === "signed" && message.id === HELLO_ID) return this.#link?.close(SIGNER_TOO_OLD);
     if (message.type === "status") this.#onStatus(message.id, message.status);
     if (message.type === "signed") this.#onSigned(message.id, message.result);
     if (message.type === "fetched" && message.lease === this.#lease) this.#options.onFetched(message.blockHash, message.block);

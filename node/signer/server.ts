@@ -21,7 +21,7 @@ const IDLE_MS = 90_000;
 /** The same warning is logged at most so often. */
 const WARNING_MS = 10_000;
 
-const OLDER_NODE = "this node neither sends nor fetches blocks, so a takeover can leave the chain waiting; upgrade the node";
+const NODE_TOO_OLD = "the node runs a release that is too old for this signer; upgrade the node";
 
 export type SignerLog = (level: "info" | "warn", message: string, fields?: Readonly<Record<string, unknown>>) => void;
 
@@ -77,7 +77,7 @@ interface Connection {
   readonly ordered: ToSigner[];
   readonly others: ToSigner[];
   heardMs: number;
-  /** RS21: a node of release 0.5.0 or earlier never does. */
+  /** RS21: a node that reports before it has done so is too old. */
   hasSaidHello: boolean;
 }
 
@@ -147,11 +147,17 @@ class Driver {
     connection.heardMs = performance.now();
     if (message === undefined) channel.close("a message is malformed");
     else if (message.type === "hello") connection.hasSaidHello = true;
+    else if (message.type === "report" && !connection.hasSaidHello) this.#refuseOldNode(connection);
     else if (message.type === "malformed")
       sendToNode(channel, { type: "signed", id: message.id, result: { ok: false, refusal: "malformed" } });
     else (message.type === "sign" && !isBallotRequest(message.request) ? others : ordered).push(message);
     if (ordered.length + others.length > QUEUED_MAX) channel.hold(true);
     this.#scheduleTurn();
+  }
+
+  #refuseOldNode(connection: Connection): void {
+    this.warn(NODE_TOO_OLD, { node: this.#nameOf(connection) });
+    connection.channel.close(NODE_TOO_OLD);
   }
 
   /** A closed connection's last messages still count, since one of them may be a stop. */
@@ -184,9 +190,7 @@ class Driver {
     }
     const { message } = effect;
     const node = this.#nameOf(connection);
-    const isForOlderNode = message.type === "granted" && !connection.hasSaidHello;
-    sendToNode(connection.channel, isForOlderNode ? { ...message, grant: { ...message.grant, blocks: undefined } } : message);
-    if (isForOlderNode) this.warn(OLDER_NODE, { node });
+    sendToNode(connection.channel, message);
     if (message.type === "granted") this.#options.log("info", "granted the lease", { node, lease: message.grant.lease });
     if (message.type === "revoked") this.#options.log("warn", "took the lease back", { node, lease: message.lease });
     if (message.type === "signed" && !message.result.ok) this.warn(`refused to sign: ${message.result.refusal}`, { node });
@@ -206,6 +210,6 @@ class Driver {
   }
 }
 
-function inputOf({ number, node, hasSaidHello }: Connection, message: ToSigner): SignerInput {
-  return { type: "message", connection: number, node, isOlder: !hasSaidHello, message };
+function inputOf({ number, node }: Connection, message: ToSigner): SignerInput {
+  return { type: "message", connection: number, node, message };
 }

@@ -1,5 +1,4 @@
-/** RS7: the messages between a node and its signer, as bytes. RS21: the prologue is that of version 1, and version 2 only adds to it: a
- *  node's `hello`, a grant that lists blocks, `fetch` and `fetched`, and the blocks that the channel attaches to messages. */
+/** RS7: the messages between a node and its signer, as bytes. */
 
 import { unreachable } from "../../types/assert.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
@@ -33,10 +32,12 @@ export interface MalformedRequest {
   readonly id: number;
 }
 
-/** RS21: a node's first message. To a signer of version 1 it is a malformed request, which keeps the connection. */
+/** RS21: a node's first message. It has the form of a request with HELLO_ID, which a signer that is too old refuses. */
 export interface Hello {
   readonly type: "hello";
 }
+
+export const HELLO_ID = 0;
 
 type WireToSigner = ToSigner | MalformedRequest | Hello;
 
@@ -44,7 +45,7 @@ type WireToSigner = ToSigner | MalformedRequest | Hello;
 export const toSignerFormat = defineFormat<WireToSigner>({ write: fieldsToSigner, read: parseToSigner });
 
 export const fromSignerFormat = defineFormat<FromSigner>({
-  write: (message) => [FROM_SIGNER.indexOf(wireTypeOf(message)), ...fieldsFromSigner(message)],
+  write: (message) => [FROM_SIGNER.indexOf(message.type), ...fieldsFromSigner(message)],
   read: parseFromSigner,
 });
 
@@ -81,11 +82,9 @@ export const readResumption = (reader: FieldReader): Grant["resumedAbove"] =>
 export const readStoreId = (reader: FieldReader): StoreId => toHex<StoreId>(reader.bytes(STORE_ID_BYTES));
 
 const TO_SIGNER = ["report", "sign", "show", "stop", "release", "handover", "fetch"] as const;
-const FROM_SIGNER = ["status", "signed", "granted", "revoked", "releaseAsked", "handedOver", "grantedWithBlocks", "fetched"] as const;
+/** The positions are the wire format. */
+const FROM_SIGNER = ["status", "signed", undefined, "revoked", "releaseAsked", "handedOver", "granted", "fetched"] as const;
 const HELLO = asciiBytes("sealstone signer 2");
-
-const wireTypeOf = (message: FromSigner): (typeof FROM_SIGNER)[number] =>
-  message.type === "granted" && message.grant.blocks !== undefined ? "grantedWithBlocks" : message.type;
 
 const nameFormat = defineFormat<BlockName>({
   write: ({ epoch, view, height, blockHash }) => [epoch, view, height, fromHex(blockHash)],
@@ -124,7 +123,7 @@ function fieldsToSigner(message: WireToSigner): readonly Field[] {
     case "malformed":
       return [code, message.id, 0, new Uint8Array(0)];
     case "hello":
-      return [code, 0, 0, HELLO];
+      return [code, HELLO_ID, 0, HELLO];
     case "fetch":
       return [code, message.lease, fromHex(message.blockHash)];
     case "show":
@@ -182,8 +181,13 @@ function fieldsFromSigner(message: FromSigner): readonly Field[] {
     case "granted": {
       const { lease, store, epoch, floor, resumedAbove, stop, proofs, records, blocks } = message.grant;
       const position = [lease, fromHex(store), epoch, floor, ...resumptionFields(resumedAbove), ...stopFields(stop)];
-      const names = blocks === undefined ? [] : [namesFormat.encode(blocks)];
-      return [...names, ...position, proofs.length, ...proofs.map(proofFormat.encode), ...records.map(safetyRecordCodec.encode)];
+      return [
+        namesFormat.encode(blocks),
+        ...position,
+        proofs.length,
+        ...proofs.map(proofFormat.encode),
+        ...records.map(safetyRecordCodec.encode),
+      ];
     }
     case "fetched":
       return [message.lease, fromHex(message.blockHash)];
@@ -198,7 +202,7 @@ function fieldsFromSigner(message: FromSigner): readonly Field[] {
 }
 
 function parseFromSigner(reader: FieldReader): FromSigner {
-  const type = reader.choice(FROM_SIGNER);
+  const type = valid(reader.choice(FROM_SIGNER));
   switch (type) {
     case "status":
       return { type, id: reader.number(), status: readStatus(reader) };
@@ -209,8 +213,6 @@ function parseFromSigner(reader: FieldReader): FromSigner {
     }
     case "granted":
       return { type, grant: readGrant(reader) };
-    case "grantedWithBlocks":
-      return { type: "granted", grant: { blocks: reader.nested(namesFormat), ...readGrant(reader) } };
     case "fetched":
       return { type, lease: reader.number(), blockHash: readBlockHash(reader) };
     case "revoked":
@@ -237,6 +239,7 @@ function readStatus(reader: FieldReader): SignerStatus {
 
 function readGrant(reader: FieldReader): Grant {
   return {
+    blocks: reader.nested(namesFormat),
     lease: reader.number(),
     store: readStoreId(reader),
     epoch: Epoch.of(reader.number()),

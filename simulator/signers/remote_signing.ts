@@ -19,7 +19,6 @@ export function createRemoteSigning(
   { client, onRole }: { readonly client: SimulatedClient; readonly onRole: (isActive: boolean) => void },
 ): RemoteSigning {
   const byEffect = new WeakMap<ReplicaEffect, Request>();
-  const unsent: Request[] = [];
   let ballots: Request[] = [];
   let steppedLease: number | undefined;
   const isCurrent = ({ lease }: Request): boolean => lease !== undefined && lease === client.lease;
@@ -41,7 +40,6 @@ export function createRemoteSigning(
   }
 
   function advance(): void {
-    while (unsent[0] !== undefined && !awaitsWrite(unsent[0])) send(unsent.shift() as Request);
     ballots = ballots.filter(isCurrent);
     for (let next = ballots[0]; next?.isWritten === true && next.signature !== undefined; next = ballots[0]) {
       ballots.shift();
@@ -56,7 +54,7 @@ export function createRemoteSigning(
       for (const effect of effects.filter(({ type }) => TO_SIGNER.includes(type))) {
         const request = { effect, lease: steppedLease, isWritten: false, signature: undefined };
         byEffect.set(effect, request);
-        if (effect.type !== "releaseLease") unsent.push(request);
+        if (effect.type !== "releaseLease") send(request);
       }
       advance();
     },
@@ -83,8 +81,6 @@ const TO_SIGNER: readonly ReplicaEffect["type"][] = [
 ];
 
 const isBallot = (effect: ReplicaEffect): effect is BallotEffect => effect.type === "signVote" || effect.type === "signProposal";
-
-const awaitsWrite = ({ effect, isWritten }: Request): boolean => isBallot(effect) && effect.awaitsWrite === true && !isWritten;
 
 const epochOf = (effect: BallotEffect): number => (effect.type === "signVote" ? effect.ballot : effect.header).epoch;
 

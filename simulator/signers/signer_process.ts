@@ -47,8 +47,8 @@ export class SimulatedSigner {
   /** It dies in its next write of a safety record, before or after the sync. */
   diesAt: "before" | "after" | undefined;
   isHolderHostile = false;
-  /** RS21: for tests, its grants are those of release 0.5.0. */
-  isOlder = false;
+  /** For tests: its grants list no blocks, as if they had not fitted its bounds. */
+  hidesBlocks = false;
   onGrant: ((node: number) => void) | undefined;
   /** EF2: what faults have done to it. */
   readonly counts = { deaths: 0, conflicts: 0, invented: 0, handovers: 0 };
@@ -208,8 +208,8 @@ export class SimulatedSigner {
     if (effect.type === "close") this.#connections.delete(connection.id);
     const message = effect.type === "close" ? "closed" : effect.message;
     if (message !== "closed" && message.type === "signed") this.#noteAnswer(connection, message);
-    const isOlderGrant = this.isOlder && message !== "closed" && message.type === "granted";
-    const sent = isOlderGrant ? { ...message, grant: { ...message.grant, blocks: undefined } } : message;
+    const isHidden = this.hidesBlocks && message !== "closed" && message.type === "granted";
+    const sent = isHidden ? { ...message, grant: { ...message.grant, blocks: [] } } : message;
     this.#carry(connection, "node", () => connection.receive(sent));
   }
 
@@ -219,7 +219,7 @@ export class SimulatedSigner {
     connection.ballots.delete(id);
     const payload = payloadOf(asked.request);
     const isHostile = id >= FIRST_HOSTILE_ID;
-    const onDisk = { isRecorded: this.#isRecorded(payload), hasBlock: this.isOlder ? undefined : this.#hasBlock(payload) };
+    const onDisk = { isRecorded: this.#isRecorded(payload), hasBlock: this.#hasBlock(payload) };
     if (result.ok) this.#emit(connection.node, { type: "released", payload, ...onDisk, isHostile });
     else if (!isHostile) this.#emit(connection.node, { type: "refused", payload, refusal: result.refusal });
     if (!result.ok || isHostile) return;

@@ -1,5 +1,5 @@
-/** RS21: the signer, the folder and the node's client of releases 0.5.0 and 0.6.0, from their sources, paired with today's. What a replica
- *  does beside such a signer is in test/simulator/signers/older_signer.test.ts. */
+/** RS21: signers and nodes' clients of other releases, from their sources, beside today's. Those of the previous release work with it,
+ *  those of 0.5.0 are refused, and the folder of 0.5.0 still opens. */
 
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -7,7 +7,8 @@ import { pathToFileURL } from "node:url";
 import t from "tap";
 import { reportOf } from "../../engine/replica/lease/report.ts";
 import { askHandover } from "../../node/signer/client.ts";
-import { A, B, REPORT, vote } from "../engine/signer/fixture.ts";
+import { PREVIOUS_RELEASE } from "../../scripts/previous_release.ts";
+import { A, B, vote } from "../engine/signer/fixture.ts";
 import * as today from "../node/signer/support.ts";
 import { checkOut, skipWithout } from "./releases.ts";
 
@@ -17,52 +18,42 @@ const RELEASE = "7a88b491";
 const BLOCK = new Uint8Array(300_000).fill(7);
 const AGES = ["old", "new"] as const;
 
-t.test(`RS21: nodes, signers and folders of release ${RELEASE} work with today's`, { skip: skipWithout(RELEASE) }, async (t) => {
-  const sources = checkOut(t, RELEASE);
-  const sides = { new: today, old: await import(pathToFileURL(join(sources, "test/node/signer/support.ts")).href) };
-  const pairings = AGES.flatMap((folder) => AGES.flatMap((signer) => AGES.map((node) => ({ folder, signer, node }))));
-  for (const ages of pairings) {
-    await t.test(JSON.stringify(ages), async (t) => {
-      // The folder has a vote that its own release has recorded.
-      const maker = sides[ages.folder];
-      const { folder, accessOf } = await maker.folderOf(t);
-      const earlier = await maker.start(t, folder);
-      const first = maker.connect(t, accessOf(earlier.address));
-      await first.becomes("holder");
-      t.ok((await first.client.sign({ ...vote("fastVote", 7), block: BLOCK })).ok);
-      await first.client.close();
-      earlier.close();
+const skip = skipWithout(RELEASE);
+const old = skip ? undefined : await import(pathToFileURL(join(checkOut(t, RELEASE), "test/node/signer/support.ts")).href);
 
-      const { address } = await sides[ages.signer].start(t, folder);
-      const holder = sides[ages.node].connect(t, accessOf(address));
-      await holder.becomes("holder");
-      const [{ records, blocks }] = holder.seen.grants;
-      const listed = ages.signer === "new" && ages.node === "new" ? { old: [], new: [A] }[ages.folder] : undefined;
-      t.strictSame([records.map(({ view }) => view), blocks?.map(({ blockHash }) => blockHash)], [[7], listed]);
-      t.ok((await holder.client.sign({ ...vote("vote", 8, { blockHash: B }), ...(blocks && { block: BLOCK }) })).ok);
+t.test("the folder of a signer of 0.5.0 opens, and keeps what it has signed", { skip }, async (t) => {
+  const { folder, accessOf } = await old.folderOf(t);
+  const earlier = await old.start(t, folder);
+  const first = old.connect(t, accessOf(earlier.address));
+  await first.becomes("holder");
+  t.ok((await first.client.sign(vote("fastVote", 7))).ok);
+  await first.client.close();
+  earlier.close();
 
-      const standby = sides[ages.node === "old" ? "new" : "old"].connect(t, accessOf(address, 1));
-      await standby.becomes("standby");
-      t.match(await holder.client.sign(vote("timeout", 7)), { refusal: "conflict" });
-      await standby.becomes("holder");
-      t.match(standby.seen.grants[0].records, [{ view: 7 }, { view: 8, votedHash: B }], "a standby of the other release takes over");
-      t.ok((await standby.client.sign(vote("timeout", 8))).ok);
-    });
-  }
-
-  for (const [age, outcome] of Object.entries({ old: "done", new: "standbyBehind" })) {
-    await t.test(`RS14: a handover to a standby that reports no quorum: ${age}`, async (t) => {
-      const { folder, accessOf } = await today.folderOf(t);
-      const { address } = await today.start(t, folder);
-      const holder = today.connect(t, accessOf(address), { onReleaseAsked: () => holder.client.release() });
-      await holder.becomes("holder");
-      await sides[age].connect(t, accessOf(address, 1), { report: () => ({ ...REPORT, hasQuorum: false }) }).becomes("standby");
-      t.equal(await askHandover(accessOf(address)), outcome);
-    });
-  }
+  const { address } = await today.start(t, folder);
+  const holder = today.connect(t, accessOf(address));
+  await holder.becomes("holder");
+  t.match(holder.seen.grants, [{ records: [{ view: 7 }], blocks: { length: 0 } }]);
+  t.ok((await holder.client.sign({ ...vote("vote", 8, { blockHash: B }), block: BLOCK })).ok);
+  t.match(await holder.client.sign(vote("timeout", 7)), { refusal: "conflict" });
 });
 
-const LEASE_RELEASE = "bdc285f00";
+t.test("RS21: a node refuses a signer of 0.5.0, and says what to do", { skip }, async (t) => {
+  const { folder, accessOf } = await old.folderOf(t);
+  const { address } = await old.start(t, folder);
+  const { client, seen } = today.connect(t, accessOf(address));
+  await today.until(() => /too old for this node; upgrade the signer/.test(client.state.reason));
+  t.same(seen.grants, []);
+});
+
+t.test("RS21: a signer refuses a node of 0.5.0, and says what to do", { skip }, async (t) => {
+  const { folder, accessOf } = await today.folderOf(t);
+  const warnings = [];
+  const { address } = await today.start(t, folder, { log: (level, message) => level === "warn" && warnings.push(message) });
+  const { seen } = old.connect(t, accessOf(address));
+  await today.until(() => warnings.some((message) => /too old for this signer; upgrade the node/.test(message)));
+  t.same(seen.grants, []);
+});
 
 /** What a node of `side` reports, by that release's own code. Its two validators are linked unless `fault` says otherwise. */
 function reportWith(side, fault) {
@@ -73,10 +64,10 @@ function reportWith(side, fault) {
 }
 
 t.test(
-  `RS13, RS14, RS21: the lease moves between release ${LEASE_RELEASE} and today's`,
-  { skip: skipWithout(LEASE_RELEASE) },
+  `RS13, RS14, RS21: the lease moves between release ${PREVIOUS_RELEASE} and today's`,
+  { skip: skipWithout(PREVIOUS_RELEASE) },
   async (t) => {
-    const sources = checkOut(t, LEASE_RELEASE);
+    const sources = checkOut(t, PREVIOUS_RELEASE);
     const load = (path: string) => import(pathToFileURL(join(sources, path)).href);
     const old = { ...(await load("test/node/signer/support.ts")), ...(await load("engine/replica/lease/report.ts")) };
     const sides = { new: { ...today, reportOf }, old };

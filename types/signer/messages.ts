@@ -105,8 +105,8 @@ export interface Grant {
   readonly records: readonly SafetyRecord[];
   /** The last boundary proof, the highest CC or FC, and the anchor's certificate, where they exist. */
   readonly proofs: readonly ChainProof[];
-  /** RS19: the blocks that the signer holds, oldest first. RS21: left out if the signer or the node is of release 0.5.0 or earlier. */
-  readonly blocks?: readonly BlockName[] | undefined;
+  /** RS19: the blocks that the signer holds, oldest first. */
+  readonly blocks: readonly BlockName[];
 }
 
 export interface NodeReport {

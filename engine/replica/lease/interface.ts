@@ -32,8 +32,6 @@ export interface RemoteBallot {
   readonly admittedBy?: Certificate | undefined;
   /** RS19: the encoded block of the vote. */
   readonly block?: Uint8Array;
-  /** RS21: this request leaves only after the step's write, and later requests wait behind it. */
-  readonly awaitsWrite?: true;
 }
 
 /** waiting: granted, and RS10 is not met yet. */

@@ -79,6 +79,3 @@ export function leaseStatusOf({ grant, taken }: Lease): LeaseStatus {
 
 /** True if a remote signer signs for us now. */
 export const isHolder = (lease: Lease | undefined): boolean => lease !== undefined && leaseStatusOf(lease) === "active";
-
-/** RS21: true if we work with a signer that stores no blocks. */
-export const hasOlderSigner = ({ taken }: Lease): boolean => taken !== undefined && taken.blocks === undefined;

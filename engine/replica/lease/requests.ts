@@ -10,7 +10,7 @@ import { namesBlock } from "../../../types/votes/skip.ts";
 import type { Certificate, VotePayload } from "../../../types/votes/vote.ts";
 import { blockOf } from "../blocks/bodies.ts";
 import { type Context, sendRequest } from "../context.ts";
-import { type CastVote, hasOlderSigner, isHolder, type Lease } from "./lease.ts";
+import { type CastVote, isHolder, type Lease } from "./lease.ts";
 
 /** More requests than this are not made while the signer is slow. Each is made again when it is next due. */
 const PENDING_MAX = 256;
@@ -47,18 +47,9 @@ export function requestVote(context: Context, lease: Lease, cast: CastVote): voi
   // A recorded commit vote may be another node's invention. Consensus fetches the block of a real QC, and then repeats the vote.
   if (ballot.kind === "commit" && isResend && !hasStoredBlock(context, ballot)) return;
   raiseAnchor(context, lease, ballot.kind === "commit" ? ballot.view : ballot.view - SIGNER_UNPROVEN_VIEWS);
-  // RS21: a recorded fast vote forbids the timeout (FF4). If a power cut took the only copy of its block, the view could never end.
-  const awaitsWrite = hasOlderSigner(lease) && ballot.kind === "fastVote" && !isResend;
   const admittedBy = context.consensus.entryCertificateOf(ballot.view);
   const block = blockToCarry(context, lease, ballot);
-  context.outbox.effects.push({
-    type: "signVote",
-    ballot,
-    isResend,
-    admittedBy,
-    ...(block && { block }),
-    ...(awaitsWrite && { awaitsWrite }),
-  });
+  context.outbox.effects.push({ type: "signVote", ballot, isResend, admittedBy, ...(block && { block }) });
 }
 
 export function requestProposal(context: Context, lease: Lease, cast: Extract<ConsensusEffect, { type: "castProposal" }>): void {
@@ -105,10 +96,10 @@ function showCertificate({ outbox }: Context, lease: Lease, certificate: Certifi
   if (certificate.ballot.view > lease.anchor) lease.anchor = certificate.ballot.view;
 }
 
-/** RS19: the encoded block for the request of this vote. Undefined if it needs none, we have sent it, or the signer stores none (RS21). */
+/** RS19: the encoded block for the request of this vote. Undefined if it needs none, or we have sent it. */
 function blockToCarry({ blocks }: Context, lease: Lease, ballot: VotePayload): Uint8Array | undefined {
   const body = ballot.kind === "commit" ? undefined : blocks.bodies.get(ballot.blockHash);
-  if (lease.grant?.blocks === undefined || body?.transactions.isWhole !== true) return undefined;
+  if (lease.grant === undefined || body?.transactions.isWhole !== true) return undefined;
   if (lease.carried.some(({ blockHash }) => blockHash === ballot.blockHash)) return undefined;
   lease.carried = [...lease.carried.filter(({ view }) => view >= ballot.view), ballot];
   return concatBytes(encodeBlockParts(blockOf(body, "lent")));

@@ -1,7 +1,7 @@
 /** Who holds the signer's lease, with a clock that the test moves. */
 
 import t from "tap";
-import { boundaryOf, certified, createHarness, freshState, GENESIS, holding, REPORT, setOf, vote } from "./fixture.ts";
+import { boundaryOf, certified, createHarness, freshState, GENESIS, holding, setOf, vote } from "./fixture.ts";
 
 type Harness = ReturnType<typeof holding>;
 
@@ -47,18 +47,6 @@ t.test("RS13: if every holder reports a fault, the lease moves once in 10 s", as
     if (sent.some(({ type }) => type === "granted")) movedS.push(second);
   }
   t.same(movedS, [1, 11, 21, 31]);
-});
-
-t.test("RS13, RS21: a standby of release 0.5.0 that reports no quorum takes over without a wait", async (t) => {
-  const signer = holding();
-  signer.step({
-    type: "message",
-    connection: 1,
-    node: 1,
-    isOlder: true,
-    message: { type: "report", id: 0, report: { ...REPORT, hasQuorum: false } },
-  });
-  t.match(signer.report(0, { canWork: false }).at(-1), { type: "granted" });
 });
 
 t.test("RS12: of two standbys, the one with a quorum gets a free lease, although the other is ahead", async (t) => {

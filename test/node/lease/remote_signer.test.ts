@@ -63,15 +63,6 @@ t.test("RS8: a request leaves before the write, and its vote after both the writ
   t.match(inputs.slice(1), [{ type: "signedVote", vote: { signature: SIGNATURE } }, { type: "signedVote" }]);
 });
 
-t.test("RS21: beside an older signer a fast vote is requested after its write, and everything later waits behind it", async (t) => {
-  const { signer, calls, step } = fixture();
-  const fast = vote(2, { awaitsWrite: true });
-  step(vote(1), fast, { type: "showSigner" }, { type: "signingStop", change: { type: "stopped" } }, vote(3));
-  t.same(calls, [1]);
-  signer.perform(fast);
-  t.same(calls, [1, 2, "show", "stop", 3]);
-});
-
 t.test("RS8: a refused message comes back without a signature, and a vote of an ended epoch is dropped", async (t) => {
   const { signer, sent, inputs, step, answer } = fixture();
   const old = vote(1);

@@ -22,8 +22,6 @@ export const editJson = (file: string, change: object): void => writeFileSync(fi
 
 /** Nodes are named v0, v1 and so on, and "standby". */
 export class SignedNetwork {
-  /** The release that commands and processes are started from. Undefined: this one. */
-  checkout: string | undefined;
   signer: string;
   signerAddress = "";
   readonly #test: Test;
@@ -68,13 +66,13 @@ export class SignedNetwork {
   }
 
   async command(...words: string[]) {
-    const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [...words, "--json"], this.checkout);
+    const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/sealstone.ts", [...words, "--json"]);
     const { stdout } = await promisify(execFile)(command, [...args], { env: { ...process.env, ...env }, timeout: WAIT_MS });
     return JSON.parse(stdout);
   }
 
   async run(name: string, script: string, args: readonly string[]): Promise<void> {
-    const commandLine = commandLineOf(OWN_RUNTIME, script, args, this.checkout);
+    const commandLine = commandLineOf(OWN_RUNTIME, script, args);
     const plans = [{ index: 0, name, runtime: OWN_RUNTIME, commandLine, input: "", logPath: this.path(`${name}.log`) }];
     const onCrash = (exit) => this.#test.fail("a process ended", { exit });
     const supervisor = createSupervisor({ plans, cwd: PROJECT_ROOT, env: process.env, onCrash });

@@ -1,5 +1,5 @@
-/** Validator 3 is down. The active node of validator 0 has a fast vote recorded that reaches nobody, and dies. The signer stores
- *  no blocks (RS21), so the standby has to ask its peers. */
+/** Validator 3 is down. The active node of validator 0 has a fast vote recorded that reaches nobody, and dies. The signer lists
+ *  no blocks, so the standby has to ask its peers. */
 
 import t from "tap";
 import { parseScenario } from "../../../chaos/scenario/schema.ts";
@@ -26,7 +26,7 @@ t.test("RS10: a standby that never got the proposal fetches the block, and repea
   let goesOn = false;
   function script(cluster) {
     const { hooks, scheduler, nodes } = cluster;
-    cluster.pairs.pairOf(0).signer.isOlder = true;
+    cluster.pairs.pairOf(0).signer.hidesBlocks = true;
     let lostView: number | undefined;
     hooks.intercept = (node, { type, header, ballot }) => {
       if (type === "signVote" && ballot.view === lostView && ballot.kind === "fastVote") fastVoters.add(node);

@@ -38,7 +38,10 @@ export async function connectHostileNode(configPath: string, genesis: Genesis): 
   const link = dialSigner({
     ...signerAccessOf(config, { chainId: chainIdOf(genesis), keys }),
     own: noiseKeyPairOf(keys.linkSecret),
-    onOpen: sendReport,
+    onOpen() {
+      link.send({ type: "hello" });
+      sendReport();
+    },
     onMessage(message) {
       if (message.type === "granted") ({ grant } = message);
       if (message.type === "signed") results.set(message.id, message.result);
