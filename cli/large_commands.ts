@@ -21,11 +21,7 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
     group: HELP_GROUPS.cluster,
     listing: "line",
     before: [],
-    options: async () => {
-      const { MODULES } = await import("../modules/index.ts");
-      const { loadTestnetModules } = await import("../testnet/modules/module_testnet.ts");
-      return (await import("../testnet/options/options.ts")).testnetOptionsOf(await loadTestnetModules(MODULES));
-    },
+    options: async () => (await import("../testnet/options/options.ts")).TESTNET_OPTIONS,
     run: () => import("../scripts/testnet.ts"),
   },
   {

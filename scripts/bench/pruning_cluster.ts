@@ -130,7 +130,7 @@ async function runIn<Result>(
 
 function testnetOptionsOf({ load, operationsPerTransaction }: PruningPlan): TestnetOptions {
   const args = ["--validators", VALIDATORS, "--load", load, "--operations-per-transaction", operationsPerTransaction];
-  const parsed = parseOptions([...args, "--markets", 2, "--makers", 4, "--takers", 4].map(String), OWN_RUNTIME, modules);
+  const parsed = parseOptions([...args, "--workload", "markets:count=2,makers=4,takers=4"].map(String), OWN_RUNTIME, modules);
   if (parsed.type !== "run") throw new Error("no help was asked for");
   return parsed.options;
 }

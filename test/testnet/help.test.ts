@@ -11,7 +11,7 @@ import { overviewOf } from "../../testnet/help/overview.ts";
 import { listWorkloads } from "../../testnet/help/workloads.ts";
 import { loadTestnetModules } from "../../testnet/modules/module_testnet.ts";
 import { moduleOptionsOf } from "../../testnet/modules/workload_keys.ts";
-import { testnetOptionsOf } from "../../testnet/options/options.ts";
+import { TESTNET_OPTIONS } from "../../testnet/options/options.ts";
 import { MODULES } from "../support/modules.ts";
 
 const modules = await loadTestnetModules(MODULES);
@@ -32,7 +32,7 @@ t.test("TN40: --help leaves rare options out, and --help-all has every one", asy
   t.notMatch(commandHelpOf("up", SHORT), "--signatures");
   t.match(commandHelpOf("up", SHORT), "--help-all");
   t.strictSame(missingIn(commandHelpOf("up", ALL), UP_OPTIONS), []);
-  t.strictSame(missingIn(overviewOf(ALL), testnetOptionsOf([])), ["flood"]);
+  t.strictSame(missingIn(overviewOf(ALL), TESTNET_OPTIONS), []);
 });
 
 t.test("TN40: a command's help is about that command, and its example is valid", async (t) => {
@@ -46,8 +46,7 @@ t.test("TN40: a command's help is about that command, and its example is valid",
   t.match(commandHelpOf("partition", SHORT), /GROUPS.*quorum/s);
   t.match(commandHelpOf("drop", SHORT), "--kind");
   t.notMatch(commandHelpOf("cut", SHORT), "--kind");
-  for (const word of ["half-open", "slow_disk"])
-    t.ok(isLiveCommand(word) && commandHelpOf(word, SHORT).startsWith("Usage: "), word);
+  for (const word of ["half-open", "slow_disk"]) t.ok(isLiveCommand(word) && commandHelpOf(word, SHORT).startsWith("Usage: "), word);
 });
 
 t.test("TN40: no line of help is wider than 100 columns, or shows a module's flag", async (t) => {

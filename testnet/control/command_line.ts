@@ -23,7 +23,7 @@ import {
 } from "./directories.ts";
 import { logPathOf, printLogs } from "./logs.ts";
 import { up } from "./up.ts";
-import { hostPlanOf, type UP_OPTIONS, upOptionsOf } from "./up_options.ts";
+import { hostPlanOf, UP_OPTIONS } from "./up_options.ts";
 import { ask, isKept, NoAnswer } from "./wire.ts";
 import { COMMAND_OPTIONS, typedCommandOf, validatorOf } from "./words.ts";
 
@@ -36,7 +36,7 @@ const DOWN_MS_MAX = 20_000;
 
 /** Resolves to the exit code. */
 export async function runLiveCommand(args: readonly string[], modules: readonly TestnetModule[]): Promise<number> {
-  const { values, words } = readOptionsAndWords(args, { ...upOptionsOf(modules), ...COMMON_OPTIONS });
+  const { values, words } = readOptionsAndWords(args, { ...UP_OPTIONS, ...COMMON_OPTIONS });
   if (values.help === true || values["help-all"] === true) {
     process.stdout.write(`${commandHelpOf(words[0] ?? "", { showsAll: values["help-all"] === true })}\n`);
     return EXIT_CODES.ok;
@@ -68,7 +68,7 @@ async function perform(words: readonly string[], values: Values, output: Output,
       output,
     );
   }
-  const misplaced = Object.keys(upOptionsOf(modules)).find((option) => option !== "name" && option in values);
+  const misplaced = Object.keys(UP_OPTIONS).find((option) => option !== "name" && option in values);
   if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a running testnet takes commands instead; see "testnet --help"`);
   const first = await chooseDirectory(values.name, { skipsCrashed: command !== "down" });
   if (command === "down") return down(rest, first, output);

@@ -98,6 +98,7 @@ export const UP_OPTIONS = {
   ...REVISION_OPTION,
 } as const;
 
+/** The options of `startTestnet`, which also takes those of the modules by their own names. */
 export const upOptionsOf = (modules: readonly TestnetModule[]): OptionTable => ({ ...UP_OPTIONS, ...moduleOptionsOf(modules) });
 
 /** Throws CommandFailure "usage". */

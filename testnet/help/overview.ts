@@ -2,7 +2,7 @@
 
 import { FAULT_COMMANDS, type FaultCommandName, LINK_HELP } from "../control/fault_commands.ts";
 import { EXPORT, NAMES, WORKLOADS } from "../control/names.ts";
-import { testnetOptionsOf } from "../options/options.ts";
+import { TESTNET_OPTIONS } from "../options/options.ts";
 import { commandRowOf } from "./commands.ts";
 import { examplesSection, optionsSection, paragraph, type Row, section } from "./layout.ts";
 
@@ -27,7 +27,7 @@ export function overviewOf({ showsAll }: { readonly showsAll: boolean }): string
     paragraph(
       "Without a command, it runs in the foreground, measures throughput and latency, checks that all validators agree, and cleans up.",
     ),
-    optionsSection(testnetOptionsOf([]), showsAll ? undefined : COMMON_OPTIONS),
+    optionsSection(TESTNET_OPTIONS, showsAll ? undefined : COMMON_OPTIONS),
     ...(showsAll
       ? [examplesSection(EXAMPLES), EXIT_CODES]
       : ["Each command has its own --help. --help-all shows all commands and options."]),

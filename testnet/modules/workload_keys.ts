@@ -1,5 +1,5 @@
-/** TN41 `--workload NAME:key=value,…` sets the options that the module NAME declares. An option's own name is a hidden flag, and is how
- *  the module's plan reads it and names it in messages. This file translates in both directions. */
+/** TN41 `--workload NAME:key=value,…` sets the options that the module NAME declares. An option's own name is how `startTestnet`
+ *  takes it, and how the module's plan reads it and names it in messages. This file translates in both directions. */
 
 import { CommandFailure, usageFailure } from "../../command/failure.ts";
 import type { OptionTable } from "../../command/options.ts";
@@ -45,7 +45,7 @@ export function workloadsOf(modules: Modules): readonly NamedWorkload[] {
   });
 }
 
-/** The modules' options as flags. They have no description, which hides them. */
+/** The modules' options by their own names. */
 export function moduleOptionsOf(modules: Modules): OptionTable {
   const options = [...modules, FLOOD_WORKLOAD].flatMap(({ options = {} }: Modules[number]) => Object.entries(options));
   return Object.fromEntries(options.map(([flag, { type }]) => [flag, { type }]));

@@ -18,7 +18,7 @@ import { FEE_ASSET } from "./parameters.ts";
 /** Assets after the fee asset that the chain has even without markets. */
 export const DEV_EXTRA_ASSETS = 2;
 
-/** By asset, from the fee asset on. There is one for each market that `--markets` can open. */
+/** By asset, from the fee asset on. There is one for each market that `markets:count` can open. */
 const SYMBOLS = "USD ETH BTC SOL AVAX LINK DOT ATOM ADA XRP LTC UNI ARB OP NEAR APT SUI".split(" ");
 
 export const testnetSymbolOf = (asset: number): string | undefined => SYMBOLS[asset - FEE_ASSET];

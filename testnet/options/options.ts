@@ -14,7 +14,7 @@ import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/op
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
 import type { ModulePlan, TestnetModule } from "../modules/module_testnet.ts";
 import { planWorkload, WORKLOAD_OPTION, type Workload } from "../modules/workload.ts";
-import { moduleOptionsOf, namingKeys } from "../modules/workload_keys.ts";
+import { namingKeys } from "../modules/workload_keys.ts";
 import { type KeptNetwork, keptNetworkIn } from "../network/directory.ts";
 import type { ApplicationName } from "../network/network_files.ts";
 import { BUILDERS_MAX, type BuildersChoice, buildersOf } from "./builder_option.ts";
@@ -165,16 +165,15 @@ const RUN_OPTIONS = {
   ...HELP_OPTIONS,
 } as const;
 
-export const testnetOptionsOf = (modules: readonly TestnetModule[]) => ({
+export const TESTNET_OPTIONS = {
   ...WORKLOAD_OPTIONS,
   ...WORKLOAD_OPTION,
-  ...moduleOptionsOf(modules),
   ...RUN_OPTIONS,
-});
+} as const;
 
 /** Reads the arguments after the script's name. Throws CommandFailure "usage". */
 export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno", modules: readonly TestnetModule[]): ParsedOptions {
-  const values = readOptions(args, testnetOptionsOf(modules), { commands: ["up", "export"], hasVerdict: true });
+  const values = readOptions(args, TESTNET_OPTIONS, { commands: ["up", "export"], hasVerdict: true });
   if (values.help === true || values["help-all"] === true) return { type: "help" };
   return { type: "run", options: namingKeys(modules, () => optionsOf(values, ownRuntime, modules)) };
 }

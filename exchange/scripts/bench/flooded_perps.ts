@@ -1,4 +1,4 @@
-/** Perpetuals under tenfold spam (FE6, TN30): two runs of the testnet, one calm and one with `--flood`. */
+/** Perpetuals under tenfold spam (FE6, TN30): two runs of the testnet, one calm and one with `--workload flood`. */
 
 import { type ClusterBench, runTestnet, type TestnetSummary } from "../../../scripts/bench/cluster.ts";
 import { type Figure, figure, quotient } from "../../../scripts/bench/report.ts";
@@ -25,9 +25,9 @@ const DELAYS = [
 
 async function benchFloodedPerps(seconds: number, say: (line: string) => void): Promise<Figure[]> {
   const run = (...args: string[]) =>
-    runTestnet(["--perps", "2", ...args], Math.max(seconds, SECONDS_MIN), { say }) as Promise<PerpsSummary>;
+    runTestnet(["--workload", "margin:perps=2", ...args], Math.max(seconds, SECONDS_MIN), { say }) as Promise<PerpsSummary>;
   const calm = await run();
-  const flooded = await run("--flood");
+  const flooded = await run("--workload", "flood");
   return [
     figure("spam offered over accepted", flooded.flood?.factor, "×"),
     figure("spam accepted", flooded.flood?.acceptedPerSecond, "tx/s"),

@@ -82,7 +82,7 @@ t.test(
   async (t) => {
     let following: Promise<Answer> | undefined;
     try {
-      const up = await notify("up", "--name", "halves", "--validators", "4", "--markets", "1", "--makers", "1", "--takers", "1");
+      const up = await notify("up", "--name", "halves", "--validators", "4", "--workload", "markets:count=1,makers=1,takers=1");
       t.match(up, { exitCode: 0, result: { type: "up", name: "halves", isFinal: true, dashboard: /^http:/ } });
       const { url, chainId } = up.result;
       t.match(up.text, `Port ${defaultPort} is taken, so this testnet uses port ${new URL(String(url)).port}.`);

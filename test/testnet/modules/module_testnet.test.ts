@@ -54,7 +54,7 @@ t.test("TN19: a module's option is in the help, and its workload replaces the de
 });
 
 t.test("TN19: modules share the extra assets and add their accounts; too few accounts name their options", async (t) => {
-  const options = optionsOf("--markets 3 --makers 1 --takers 4 --users 2");
+  const options = optionsOf("--workload markets:count=3,makers=1,takers=4 --workload trial:users=2");
   t.same(extraAssetsOf(options.modulePlans), { count: 3, owners: 7 });
   t.throws(() => accountRangesOf(options, 8), { code: "usage", message: /try --workload markets:count=0 or --workload trial:users=0$/ });
 });

@@ -32,8 +32,8 @@ t.test("TN38: each module with traffic runs in the workload, or has a reason", a
 });
 
 t.test("TN38: options on the command line win, and what cannot work is refused", async (t) => {
-  t.match(optionsOf("--workload all --takers 9").modulePlans[0], { name: "markets", settings: { markets: 2, takers: 9 } });
-  t.equal(optionsOf("--workload all --markets 0").workload?.leftOut.markets, "--workload markets:count=0");
+  t.match(optionsOf("--workload all --workload markets:takers=9").modulePlans[0], { name: "markets", settings: { markets: 2, takers: 9 } });
+  t.equal(optionsOf("--workload all --workload markets:count=0").workload?.leftOut.markets, "--workload markets:count=0");
   const withMidpoint = (orders) => optionsOf(`--workload all --workload hidden:midpoint-orders=${orders}`);
   t.equal(withMidpoint(0).workload?.leftOut.hidden, "--workload hidden:midpoint-orders=0");
   t.has(
@@ -44,7 +44,7 @@ t.test("TN38: options on the command line win, and what cannot work is refused",
     ["--workload some", /no workload "some"/],
     ["--workload all --application null", /^--workload all needs --application ledger/],
     ["--workload all --no-receipts", /^--no-receipts goes without --workload/],
-    ["--workload all --shards 2", /^shards:count has its own traders/],
+    ["--workload all --workload shards:count=2", /^shards:count has its own traders/],
   ] as const)
     t.throws(() => optionsOf(line), { code: "usage", message });
 });

@@ -1,4 +1,4 @@
-/** `--workload NAME:key=value` against the modules' hidden flags. Command lines are only parsed. */
+/** `--workload NAME:key=value` against the modules' own options. Command lines are only parsed. */
 
 import t from "tap";
 import { embeddedPlanOf } from "../../../testnet/embedded.ts";
@@ -10,25 +10,28 @@ import { MODULES } from "../../support/modules.ts";
 
 const modules = await loadTestnetModules(MODULES);
 const optionsOf = (line: string) => (parseOptions(line.split(" "), "node", modules) as { readonly options: TestnetOptions }).options;
-const asOptions = (workloads: string): string => workloads.replace(/(^| )/g, "$1--workload ");
 
-t.test("TN41: a workload gives exactly the options that its flags give", async (t) => {
-  for (const [workloads, flags] of [
-    ["markets", "--markets 2"],
-    ["markets:takers=3,dust,auction-ms=500,bug=true", "--markets 2 --takers 3 --dust --auction-ms 500 --flaw"],
-    ["markets:count=1 markets:makers=2,dust=false", "--markets 1 --makers 2"],
-    ["markets:count=0", "--markets 0"],
-    ["oracles:lying=1", "--feeds 1 --lying 1"],
-    ["oracles:lying=1 margin", "--perps 2 --lying 1"],
-    ["guards:wash=1", "--wash 1"],
-    ["hidden:private-margin=6,price-drop=10", "--private-margin 6 --price-drop 10"],
-    ["settlement:dividends=3", "--dividends 3"],
-    ["shards:workers=0,1,1,hot-market", "--shards 2 --shard-workers 0,1,1 --hot-market"],
-    ["statements:breaks=6", "--reconcile --breaks 6"],
-    ["fees flood", "--fee-target 200 --flood"],
-    ["all markets:takers=9 rollups:rate=0 hidden", "--workload all --takers 9 --rollup 0"],
+t.test("TN41: a workload gives exactly the plans that the modules' own options give", async (t) => {
+  for (const [workload, own] of [
+    ["markets", { markets: 2 }],
+    ["markets:takers=3,dust,auction-ms=500,bug=true", { markets: 2, takers: 3, dust: true, auctionMs: 500, flaw: true }],
+    ["markets:count=1 markets:makers=2,dust=false", { markets: 1, makers: 2 }],
+    ["markets:count=0", { markets: 0 }],
+    ["oracles:lying=1", { feeds: 1, lying: 1 }],
+    ["oracles:lying=1 margin", { perps: 2, lying: 1 }],
+    ["guards:wash=1", { wash: 1 }],
+    ["hidden:private-margin=6,price-drop=10", { privateMargin: 6, priceDrop: 10 }],
+    ["settlement:dividends=3", { dividends: 3 }],
+    ["shards:workers=0,1,1,hot-market", { shards: 2, shardWorkers: "0,1,1", hotMarket: true }],
+    ["statements:breaks=6", { reconcile: true, breaks: 6 }],
+    ["fees flood", { feeTarget: 200, flood: true }],
+    ["all markets:takers=9 rollups:rate=0 hidden", { workload: "all", takers: 9, rollup: 0 }],
   ] as const)
-    t.strictSame(optionsOf(asOptions(workloads)), optionsOf(flags), workloads);
+    t.strictSame(
+      embeddedPlanOf({ workload: workload.split(" ") }, modules).modulePlans,
+      embeddedPlanOf(own, modules).modulePlans,
+      workload,
+    );
 });
 
 t.test("TN41: a name alone starts its workload, and the listed defaults are those that apply", async (t) => {
@@ -63,7 +66,7 @@ t.test("TN41: mistakes are named with workloads and keys, and get a suggestion",
     ["--workload markets:count", /^markets:count needs a value: markets:count=N$/],
     ["--workload markets:dust=2", /^markets:dust takes no value/],
     ["--workload markets:count=17", /^markets:count must be a whole number from 0 to 16/],
-    ["--workload markets:count=1 --markets 2", /^markets:count is given twice/],
+    ["--workload markets:count=1 --workload markets:count=2", /^markets:count is given twice/],
     ["--workload options --workload margin:perps=0", /^options:count goes without --workload margin:perps=0/],
     ["--workload flood --application null", /^--workload flood needs --application ledger/],
   ] as const)
@@ -71,7 +74,7 @@ t.test("TN41: mistakes are named with workloads and keys, and get a suggestion",
 });
 
 t.test("TN41: startTestnet takes one workload or several", async (t) => {
-  const { modulePlans } = optionsOf("--markets 1 --flood");
+  const { modulePlans } = optionsOf("--workload markets:count=1 --workload flood");
   t.strictSame(embeddedPlanOf({ workload: ["markets:count=1", "flood"] }, modules).modulePlans, modulePlans);
   t.strictSame(embeddedPlanOf({ workload: "flood" }, modules).modulePlans, modulePlans.slice(0, 1));
 });

@@ -55,7 +55,7 @@ t.test("parseOptions: --data with a network that was kept, goes on with what it 
   const refusals: readonly (readonly [readonly string[], RegExp])[] = [
     [["--validators", "4"], /^--validators 4 \(it has 2\) contradicts the network that .*a keeps; leave that out to go on with it/],
     [["--receipts"], /^--receipts \(its genesis has no root over results\) contradicts/],
-    [["--markets", "1"], /^--workload markets:count=1 \(it has none\) contradicts/],
+    [["--workload", "markets:count=1"], /^--workload markets:count=1 \(it has none\) contradicts/],
     [["--builders", "2"], /^--builders 2 \(it has 1\) contradicts/],
     [
       ["--builders", "0", "--application", "null", "--validators", "3"],
@@ -67,7 +67,7 @@ t.test("parseOptions: --data with a network that was kept, goes on with what it 
 
 t.test("parseOptions: every option given, each is taken", async (t) => {
   const text =
-    "--validators 7 --load 500 --sealed 30 --builders 3 --markets 3 --takers 9 --quotes 700 --operations-per-transaction 64 --duration 60 --runtime mixed --kill-one --json --keep --data d";
+    "--validators 7 --load 500 --sealed 30 --builders 3 --workload markets:count=3,takers=9,quotes=700 --operations-per-transaction 64 --duration 60 --runtime mixed --kill-one --json --keep --data d";
   t.same(optionsOf(...text.split(" ")), {
     validators: 7,
     load: 500,
@@ -110,7 +110,7 @@ t.test("parseOptions: every option given, each is taken", async (t) => {
   t.match(optionsOf("--no-receipts"), { receipts: false });
   t.match(optionsOf("--no-receipts", "--receipts"), { receipts: true }, "the later one counts");
   t.match(
-    optionsOf("--markets", "1"),
+    optionsOf("--workload", "markets:count=1"),
     { modulePlans: [{ settings: { markets: 1, makers: 4, takers: 20 } }], load: 0 },
     "traders are the load",
   );
@@ -141,7 +141,7 @@ const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["--application null --payload-bytes 31", /--payload-bytes must be a whole number from 32 to 131072/],
   ["--no-receipts --module programs", /--no-receipts goes without --module/],
   ["--no-receipts --application names.ts", /--no-receipts goes without --module and --application/],
-  ["--markets 1 --operations-per-transaction 2", /--operations-per-transaction needs a load/],
+  ["--workload markets:count=1 --operations-per-transaction 2", /--operations-per-transaction needs a load/],
   ["--application null --load 0 --payload-bytes 64", /--payload-bytes needs a load/],
   ["--payload-bytes 512", /--payload-bytes needs --application null/],
   ["--application null --operations-per-transaction 2", /--operations-per-transaction needs --application ledger/],
@@ -155,10 +155,11 @@ const REFUSED: readonly (readonly [string, RegExp])[] = [
   ["--builders 17", /--builders must be a whole number from 0 to 16/],
   ["--application null --builders 1", /--builders needs --application ledger/],
   ["--application null --receipts", /--receipts needs --application ledger/],
-  ["--no-receipts --markets 1", /--no-receipts goes without markets:count/],
-  ["--makers 2", /markets:makers/],
-  ["--markets 17", /markets:count must be a whole number from 0 to 16/],
-  ["--application null --markets 1", /markets:count needs --application ledger/],
+  ["--no-receipts --workload markets:count=1", /--no-receipts goes without markets:count/],
+  ["--workload markets:count=0,makers=2", /markets:makers/],
+  ["--markets 2", /unknown option .--markets/],
+  ["--workload markets:count=17", /markets:count must be a whole number from 0 to 16/],
+  ["--application null --workload markets:count=1", /markets:count needs --application ledger/],
   ["--kill-builders --duration 9", /--kill-builders needs --builders and --duration/],
   ["--kill-builders --kill-one --builders 2 --duration 9", /one of them at a time/],
   ["--kill-builders --builders 2", /--kill-builders needs --builders and --duration/],

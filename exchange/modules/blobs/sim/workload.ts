@@ -1,5 +1,5 @@
 /** A sender of blobs on a simulated chain. Some blobs are badly encoded, some reach only a bare quorum, and some certificates are forged,
- *  late or repeated. On real nodes, `testnet --blobs` and the chaos scenarios of DA11 take its place. */
+ *  late or repeated. On real nodes, `testnet --workload blobs` and the chaos scenarios of DA11 take its place. */
 
 import { actorsFrom, type Clients, clientsOf } from "../../../../chaos/modules/clients.ts";
 import type { WorkloadKeys } from "../../../../chaos/modules/declared.ts";

@@ -14,7 +14,10 @@ import { type Books, findImbalance } from "../sim/testnet/link.ts";
 t.setTimeout(180_000);
 
 t.test("BR60: bridges need several clusters, and a testnet that stays up opens them unasked", async (t) => {
-  t.throws(() => parseOptions(["--packets", "5"], "node"), { code: "usage", message: /^bridges:packets needs --clusters 2/ });
+  t.throws(() => parseOptions(["--workload", "bridges:packets=5"], "node"), {
+    code: "usage",
+    message: /^bridges:packets needs --clusters 2/,
+  });
   t.match(parseOptions(["--clusters", "2"], "node"), { options: { load: 20, modulePlans: { length: 0 } } });
   const network = { application: "ledger", kept: undefined, staysUp: true } as const;
   t.match(testnet.plan({}, { ...network, clusters: 2 }), { activates: true });
@@ -37,7 +40,9 @@ t.test("BR63, BR64: the scenarios of bridges have plans for real processes, also
 });
 
 t.test("BR60, BR62: two clusters deliver payments, and a pledge is seized while its source chain is suspended", async (t) => {
-  const { exitCode, summary, stderr } = await runTestnet("--clusters 2 --validators 1 --packets 20 --pledges 1 --duration 1".split(" "));
+  const { exitCode, summary, stderr } = await runTestnet(
+    "--clusters 2 --validators 1 --workload bridges:packets=20,pledges=1 --duration 1".split(" "),
+  );
   t.equal(exitCode, 0, stderr);
   t.match(summary, { bridges: { refunded: 0, conserved: true }, pledges: { seized: 1, released: 1, backed: true } });
   t.notMatch(summary, { bridges: { delivered: 0 } });

@@ -54,7 +54,17 @@ t.test("testnet: --perps with --prices liquidates in a falling market, and conse
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   const file = join(folder, "prices.csv");
   writeFileSync(file, ["eth", 3_000, 3_000, 3_000, 3_000, 2_880, 2_770, 2_660].join("\r\n"));
-  const options = ["--json", "--validators", "1", "--perps", "1", "--lying", "1", "--prices", file, "--duration", "10"];
+  const options = [
+    "--json",
+    "--validators",
+    "1",
+    "--workload",
+    "margin:perps=1",
+    "--workload",
+    `oracles:lying=1,prices=${file}`,
+    "--duration",
+    "10",
+  ];
   const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/testnet.ts", options);
   const { stdout } = await promisify(execFile)(command, args, { cwd: PROJECT_ROOT, env: { ...process.env, ...env } });
   const { margin, oracles } = JSON.parse(stdout.trimEnd().split("\n").at(-1));

@@ -42,7 +42,7 @@ t.test("planMarkets: the options need markets, and a planted bug goes into no ne
 t.test(
   "X47, X71, X74: testnet with --dust, --auction-ms and --flaw: nobody is shut out, one market halts, and the other trades",
   async (t) => {
-    const options = "--json --validators 1 --markets 2 --makers 1 --takers 8 --dust --auction-ms 200 --flaw --duration 4";
+    const options = "--json --validators 1 --workload markets:count=2,makers=1,takers=8,dust,auction-ms=200,bug --duration 4";
     const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/testnet.ts", options.split(" "));
     const { stdout } = await promisify(execFile)(command, [...args], { cwd: PROJECT_ROOT, env: { ...process.env, ...env } });
     const summary = JSON.parse(stdout.trim().split("\n").at(-1) ?? "");

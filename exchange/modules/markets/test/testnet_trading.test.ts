@@ -46,7 +46,7 @@ t.test("testnet: --markets, traders trade, a bot as well, and no money is missin
   const folder = mkdtempSync(join(tmpdir(), "sealstone-trading-"));
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   const data = join(folder, "venue");
-  const options = ["--json", "--validators", "1", "--markets", "1", "--makers", "1", "--takers", "1", "--data", data];
+  const options = ["--json", "--validators", "1", "--workload", "markets:count=1,makers=1,takers=1", "--data", data];
   const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/testnet.ts", options);
   const testnet = spawn(command, args, { cwd: PROJECT_ROOT, env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "ignore"] });
   t.teardown(() => testnet.kill("SIGKILL"));

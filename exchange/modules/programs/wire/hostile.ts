@@ -1,4 +1,4 @@
-/** VM14: the programs that `testnet --hostile-programs` deploys, for which the chaos scenario waits. Those with odd numbers are valid. */
+/** VM14: the programs that `--workload programs:hostile` deploys, for which the chaos scenario waits. Those with odd numbers are valid. */
 
 export const HOSTILE_PROGRAMS = 18;
 

@@ -1,6 +1,6 @@
 /** A rollup on a simulated chain: owners who open, deposit and exit, and an operator whose batches are honest and cheating in turn. If the
  *  scenario has version 1, the venue retires it near the end. On real
- *  nodes, `testnet --private-transfers` and the chaos scenario of ZK13 take its place. */
+ *  nodes, `testnet --workload validity` and the chaos scenario of ZK13 take its place. */
 
 import { actorsFrom, type Clients, clientsOf, newestLedgerOf } from "../../../../chaos/modules/clients.ts";
 import { choicesOf, type WorkloadKeys } from "../../../../chaos/modules/declared.ts";
