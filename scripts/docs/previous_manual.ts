@@ -6,18 +6,32 @@ import { PROJECT_ROOT } from "../../command/paths.ts";
 import { hasCommit, PREVIOUS_RELEASE } from "../previous_release.ts";
 import { actionOf, hasBlocksToRun, manualPages, type Page, parsePage, readPage } from "./blocks.ts";
 
-/** The pages at `paths`. Without paths, those that run anything else than today's page does, since `docs run` covers the others. */
+/** The steps of docs/operate/releases.md, as a reader would take them on a page: a text, and what replaces it. */
+const UPGRADE_STEPS: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
+  "docs/build/embedded-node.md": [['amount: "5 USD" }', 'amount: "5 USD", open: true }']],
+  "docs/build/channels.md": [["--store provider.sqlite --from 0", "--anybody --store provider.sqlite --from 0"]],
+  "docs/reference/margin-examples.md": [
+    ["perpetuals:\n  contracts:", "perpetuals:\n  margin: portfolio\n  contracts:"],
+    ["s/^perpetuals:/&\\n  margin: segregated", "s/margin: portfolio/margin: segregated"],
+  ],
+};
+
+/** The pages at `paths`, after their upgrade steps. Without paths, those that run anything else than today's page does,
+ *  since `docs run` covers the others. */
 export function previousPages(paths: readonly string[]): Page[] {
   if (!hasCommit(PREVIOUS_RELEASE)) throw new CommandFailure("environment", `commit ${PREVIOUS_RELEASE} is not in this checkout's history`);
-  const read = (path: string): Page => parsePage(path, git("show", `${PREVIOUS_RELEASE}:${path}`));
+  const read = (path: string): Page => parsePage(path, upgraded(path, git("show", `${PREVIOUS_RELEASE}:${path}`)));
   if (paths.length > 0) return paths.map(read);
-  const today = new Set(manualPages().map((path) => stepsOf(readPage(path))));
+  const today = new Set(manualPages().map((path) => runOf(readPage(path))));
   const files = git("ls-tree", "-r", "--name-only", PREVIOUS_RELEASE, "README.md", "docs").split("\n");
   const pages = files.filter((file) => file.endsWith(".md")).map(read);
-  return pages.filter((page) => hasBlocksToRun(page) && !today.has(stepsOf(page)));
+  return pages.filter((page) => hasBlocksToRun(page) && !today.has(runOf(page)));
 }
+
+const upgraded = (path: string, markdown: string): string =>
+  (UPGRADE_STEPS[path] ?? []).reduce((text, [before, after]) => text.replace(before, after), markdown);
 
 const git = (...args: readonly string[]): string => execFileSync("git", args, { cwd: PROJECT_ROOT, encoding: "utf8" });
 
-const stepsOf = ({ blocks }: Page): string =>
+const runOf = ({ blocks }: Page): string =>
   JSON.stringify(blocks.filter((block) => actionOf(block) !== "none").map(({ text, markers }) => [text, markers]));
