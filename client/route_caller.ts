@@ -2,9 +2,7 @@
 
 import type { Progress } from "../types/rpc/progress.ts";
 import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../types/rpc/route.ts";
-import { fast } from "../types/rpc/values.ts";
 import { type Answer, type Fetch, malformed, type RequestBody, refusalOf, request } from "./http.ts";
-import { objectOf } from "./json.ts";
 import { runtimeFetch } from "./loopback.ts";
 
 export interface RpcOptions {
@@ -18,8 +16,6 @@ export interface RpcOptions {
   readonly orderLinks?: boolean | undefined;
   /** Gets what each response says of its node's height, if anything, and the `performance.now()` of its request. */
   readonly onProgress?: ((progress: Progress | undefined, askedMs: number) => void) | undefined;
-  /** Callers with the same object here share what they learn of the address. */
-  readonly origin?: object | undefined;
 }
 
 export interface RouteCallOptions<T> {
@@ -53,7 +49,6 @@ export function createRouteCaller(node: RpcOptions): CallRoute {
       ...options,
       read,
       otherResponses: route.otherResponses,
-      isFastOwn: route.parameters?.fast !== fast,
     });
   };
 }
@@ -61,37 +56,18 @@ export function createRouteCaller(node: RpcOptions): CallRoute {
 type PathCall<T> = RouteCallOptions<T> & {
   readonly read: (json: unknown) => T | undefined;
   readonly otherResponses?: Route["otherResponses"];
-  /** The route has a parameter `fast` with a meaning of its own, such as a field of a table's key. */
-  readonly isFastOwn?: boolean;
 };
-
-/** FF14: a gateway of an earlier release passes `fast=1` on, and then cannot read the certificate. It is asked without from then on. */
-const olderGateways = new WeakSet<object>();
-/** Routes declare the parameter last. */
-const FAST = /[?&]fast=1$/;
-
-function hasUnreadCertificate(json: unknown): boolean {
-  const nodes = objectOf(objectOf(json)?.error)?.nodes;
-  return Array.isArray(nodes) && nodes.some((node: unknown) => objectOf(node)?.reason === "malformedCertificate");
-}
 
 /** A response with a status among `otherResponses` is read like a success, and is a refusal only if that fails. */
 export async function callPath<T>(node: RpcOptions, path: string, options: PathCall<T>): Promise<Answer<T>> {
   const { read, body, waitMs = 0, signal, otherResponses, bytesMax } = options;
   const fetchLike: Fetch = node.fetch ?? runtimeFetch;
-  const withoutFast = options.isFastOwn === true ? path : path.replace(FAST, "");
-  const { origin = node } = node;
-  const asked = olderGateways.has(origin) ? withoutFast : path;
-  const url = `${node.baseUrl.replace(/\/+$/, "")}${asked}`;
+  const url = `${node.baseUrl.replace(/\/+$/, "")}${path}`;
   const askedMs = performance.now();
   const answer = await request(fetchLike, { url, body, deadlineMs: node.deadlineMs + waitMs, signal, bytesMax });
   if (!answer.ok) return answer;
   const { httpStatus, json, progress } = answer.value;
   node.onProgress?.(progress, askedMs);
-  if (httpStatus === 502 && asked !== withoutFast && hasUnreadCertificate(json)) {
-    olderGateways.add(origin);
-    return callPath(node, path, options);
-  }
   const isSuccess = httpStatus >= 200 && httpStatus < 300;
   const value = isSuccess || otherResponses?.[httpStatus] !== undefined ? read(json) : undefined;
   if (value !== undefined) return { ok: true, value: (progress && options.withProgress?.(value, progress)) ?? value };

@@ -103,8 +103,8 @@ export interface Rpc extends MarketRpc {
 
 /** Creates a typed client for one node's routes. It neither retries nor verifies. */
 export function createRpc(options: RpcOptions): Rpc {
-  const { baseUrl, deadlineMs, fetch, orderLinks, onProgress, origin } = options;
-  const node = { baseUrl, deadlineMs, fetch, orderLinks, onProgress, origin };
+  const { baseUrl, deadlineMs, fetch, orderLinks, onProgress } = options;
+  const node = { baseUrl, deadlineMs, fetch, orderLinks, onProgress };
   const call = createRouteCaller(node);
   const one: Rpc["submit"] = (bytes, { signal } = {}) => call(submitRoute, {}, { body: octets(bytes), read: acceptedOf, signal });
   const many: Rpc["submitMany"] = (transactions, { signal } = {}) => {

@@ -67,7 +67,7 @@ export async function readRpc<Value>(session: Session, request: NodeRequest<Valu
       lowest = Math.min(lowest, progress?.height ?? lowest);
       node.connection.onProgress?.(progress, askedMs);
     };
-    const plain = createRpc({ ...node.connection, onProgress, origin: node.connection });
+    const plain = createRpc({ ...node.connection, onProgress });
     let unproven: Failure | undefined;
     const catalog: Rpc["catalog"] = async (how) => {
       const listed = await plain.catalog(how);

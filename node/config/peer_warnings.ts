@@ -55,7 +55,7 @@ function quorumWarnings({ validators, self, hasMembers }: PeerSetting, others: r
   if (others.length === 0) return [`${lack} It depends on another validator dialing it.${onChain} ${advice}`];
   const exchange =
     `It depends on the others dialing it, or on learning their addresses from ${nameAll(others)}. ` +
-    "That needs a listed validator to be up, and release 0.3 or later on the validators involved.";
+    "That needs a listed validator to be up.";
   return [`${lack} ${exchange}${onChain} ${advice}`];
 }
 

@@ -15,8 +15,8 @@ function withMoreArguments(member: string): string[] {
 
 const values = Object.entries(await listValues()).map(([heading, names]) => [heading, [...names, ...names.flatMap(withMoreArguments)]]);
 
-/** Fields of a session that its manual did not name. */
-const WITHDRAWN = /: (writtenHeight|executedHeights)$/;
+/** Fields that its manual did not name. */
+const WITHDRAWN = /: (writtenHeight|executedHeights)$|^RpcOptions: origin$/;
 
 t.test("its exports and methods are there, of the same kind and ask for no more arguments", async (t) => {
   t.strictSame(missingNames(readListing(`sdk_${SURFACE_RELEASE}.txt`), Object.fromEntries(values)), []);

@@ -1,8 +1,7 @@
 /** CCXT's OHLCV rows from the node's candles. Longer timeframes are merged from shorter ones. */
 
 import { formatPrice, formatSize } from "../../../client/catalog.ts";
-import type { RpcFailure } from "../../../client/http.ts";
-import { ClientError, show } from "../../../client/modules/errors.ts";
+import { show } from "../../../client/modules/errors.ts";
 import type { Candle, CandleInterval, CandleSpan } from "../../client/market_answers.ts";
 import { CANDLES_MAX } from "../../types/markets/routes.ts";
 import { type Connection, countOf } from "./connection.ts";
@@ -41,12 +40,7 @@ export async function fetchOHLCV(
     untilMs: Math.min(timeMs ?? Date.now(), countOf(params.until, "until") ?? Number.POSITIVE_INFINITY),
     count: Math.min(countOf(limit, "limit") ?? ROWS, CANDLES_MAX),
   };
-  const rows = await readRows(read, wanted, JOINED).catch((error: unknown) => {
-    // A node of an earlier release refuses the joined intervals.
-    const failure = error instanceof ClientError ? (error.cause as RpcFailure | undefined) : undefined;
-    if (failure?.type === "refused" && failure.httpStatus === 400) return readRows(read, wanted, []);
-    throw error;
-  });
+  const rows = await readRows(read, wanted, JOINED);
   return rows.map(({ startMs, open, high, low, close, size }) => [
     startMs,
     ...[open, high, low, close].map((ticks) => exchange.parseNumber(formatPrice(market, ticks))),
