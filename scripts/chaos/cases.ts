@@ -1,8 +1,7 @@
 /** Turns the command line into the scenarios to run, in order. */
 
 import { randomInt } from "node:crypto";
-import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import { withChosen } from "../../chaos/modules/choice.ts";
 import { moduleArguments, quoted } from "../../chaos/modules/choice_options.ts";
@@ -19,6 +18,7 @@ import { OWN_RUNTIME } from "../../command/runtimes.ts";
 import { findRefusal } from "../../simulator/unsimulated.ts";
 import { IPV6_VARIABLE, usesIpv6 } from "../../testnet/network/loopback.ts";
 import { requireValidators } from "../../testnet/options/regions.ts";
+import { CHECKOUT_REVISION_MIN, latestRevisionOf } from "../../testnet/processes/checkout.ts";
 import { inRegions } from "../../testnet/scenarios/in_regions.ts";
 import { type PlanResult, planProcesses } from "../../testnet/scenarios/plan.ts";
 import { PROCESS_SCENARIOS } from "../../testnet/scenarios/process_scenarios/all.ts";
@@ -92,13 +92,19 @@ function scriptedCase(name: string, options: ChaosRunOptions, known: readonly Pr
   if (scripted.takesCheckout && checkout === undefined) {
     throw new CommandFailure("usage", `${name} needs a checkout of the older release, with its packages installed: --from DIR`);
   }
-  if (checkout !== undefined && !existsSync(join(checkout, "testnet", "launcher.ts"))) {
-    throw new CommandFailure("usage", `--from ${checkout} is no checkout of this project: it has no testnet/launcher.ts`);
-  }
+  if (checkout !== undefined) requireCheckout(checkout, options);
   loadedBy(scripted, options);
   const words = [`--scenario ${name}`, ...(checkout === undefined ? [] : [`--from ${quoted(checkout)}`])];
   const own = { name, purpose: scripted.purpose, replayCommand: commandOf(words, options.seed, options) };
   return { type: "story", ...own, scripted, checkout: checkout === undefined ? undefined : resolve(checkout) };
+}
+
+function requireCheckout(checkout: string, { revision = 0 }: ChaosRunOptions): void {
+  const latest = latestRevisionOf(checkout);
+  if (latest < CHECKOUT_REVISION_MIN)
+    throw new CommandFailure("usage", `--from ${checkout} is no checkout of this project at release 0.7.0 or later`);
+  if (revision > latest)
+    throw new CommandFailure("usage", `the release in ${checkout} has no revision ${revision}; its latest is ${latest}`);
 }
 
 function readCase(name: string, options: ChaosRunOptions): ScenarioCase {

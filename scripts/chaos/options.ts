@@ -1,7 +1,3 @@
-/** The command line of `sealstone chaos`. Every error message says what is allowed. */
-
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { KeepChoice } from "../../chaos/kept/option.ts";
 import type { LoadedChoice } from "../../chaos/modules/choice.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../chaos/modules/choice_options.ts";
@@ -15,7 +11,6 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../co
 import type { RuntimeChoice } from "../../command/runtimes.ts";
 import type { TestnetModule } from "../../testnet/modules/module_testnet.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../../testnet/options/regions.ts";
-import { hasModules } from "../../testnet/processes/launcher_program.ts";
 import type { ClientSuite } from "../../testnet/scenarios/recorded/suite.ts";
 
 const DRIVERS = ["process", "simulated"] as const;
@@ -143,11 +138,7 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
   const runtime = choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: ownRuntime });
   if (values.from !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module do not go with --from: the older release cannot run them");
-  if (values.from !== undefined && values.finality === "fast" && !hasModules(values.from))
-    throw usage(`--finality fast needs a checkout of release 0.3.0 or later, and --from ${values.from} is none`);
   const revision = revisionChoiceOf(values);
-  if (values.from !== undefined && (revision.revision ?? 0) > latestRevisionOf(values.from))
-    throw usage(`--from needs --revision 0, which is its default, or another that the release in ${values.from} has`);
   const chosen = {
     ...moduleOptionsOf(values),
     ...finalityChoiceOf(values),
@@ -195,9 +186,3 @@ function seedOf(text: string | undefined): number | undefined {
 }
 
 const usage = (message: string): CommandFailure => new CommandFailure("usage", message);
-
-/** Releases before 0.4.0 have no revisions. */
-function latestRevisionOf(checkout: string): number {
-  const file = join(checkout, "types", "revisions.ts");
-  return existsSync(file) ? Number(/const LATEST_REVISION\b.*= (\d+)/.exec(readFileSync(file, "utf8"))?.[1] ?? 0) : 0;
-}

@@ -30,7 +30,7 @@ export interface ChaosRun extends SignersChoice, Pick<ClusterOptions, "hosts" | 
   readonly breaksConnections?: true;
   /** The relay delays all connections by these. */
   readonly distances?: RegionsTopology;
-  /** Makes a network that older releases can join. Returns the checkout that a validator runs from, or undefined for this one. */
+  /** Returns the checkout that a validator runs from, or undefined for this one. */
   readonly checkoutOf?: (validator: number) => string | undefined;
   /** Faults that are active from the start. */
   readonly begin: readonly FaultCommand[];

@@ -89,7 +89,7 @@ export function createGuests(options: {
     const end = Promise.withResolvers<TwinEnd>();
     const config = writeGuestFiles({ directory, validators, name, twinOf, listen, fullNodes, addressOf });
     const args = ["--control", control.socket, ...(options.launcherArguments ?? [])];
-    const commandLine = commandLineOf(options.runtime, launcherOf(undefined, args), args);
+    const commandLine = commandLineOf(options.runtime, launcherOf(args), args);
     const plan = { index: ONLY, name, runtime: options.runtime, commandLine, input: "", logPath: join(directory, name, "log") };
     const input = JSON.stringify(["--config", await config, ...applicationArguments(options.applicationFile)]);
     const supervisor = createSupervisor({

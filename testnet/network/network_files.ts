@@ -69,8 +69,6 @@ export interface NetworkFiles extends SignaturesChoice {
   /** Whether the validators accept bids. */
   readonly takesBids: boolean;
   readonly route?: Route | undefined;
-  /** Leaves out of the configurations whatever nodes of 0.1.0 would refuse. */
-  readonly isForOlderNodes?: boolean;
   /** For a resumed network: the result of `namedPortsOf` before this run wrote anything. */
   readonly namedPorts?: readonly (number | undefined)[];
 }
@@ -132,7 +130,6 @@ export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionC
   readonly shardWorkers?: readonly number[] | undefined;
   readonly parameters: ChainParameters;
   readonly route?: Route | undefined;
-  readonly isForOlderNodes?: boolean;
   readonly bls: BlsBackend;
   readonly sealing: SealingBackend;
   readonly chain?: GivenChain | undefined;
@@ -180,7 +177,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     ...owned.map(([name, key]) => writeKeyFile(join(directory, name, "keys.json"), key, TESTNET_PASSPHRASE, { cost: KEY_FILE_COST_MIN })),
   ]);
   if (plan.chain !== undefined) await writeScenarioFiles(directory, plan.chain, [...validators, ...builders]);
-  const { takesBids, signatures, route, isForOlderNodes = false } = plan;
+  const { takesBids, signatures, route } = plan;
   const files = {
     directory,
     genesis,
@@ -194,7 +191,6 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     takesBids,
     signatures,
     route,
-    isForOlderNodes,
   };
   await writeConfigurations({
     ...files,
@@ -208,7 +204,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
 /** Picks free ports and rewrites every configuration. It is called again if a port was taken in the meantime. TN18 A chain with members
  *  records its validators' addresses, so there a node keeps its peer port unless that is taken. */
 export async function writeConfigurations(
-  files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "signatures" | "route" | "isForOlderNodes"> &
+  files: Pick<NetworkFiles, "directory" | "validators" | "builders" | "takesBids" | "signatures" | "route"> &
     Pick<NetworkPlan, "roundTripMs" | "forecastStepMs" | "shardWorkers"> & { readonly genesis?: Genesis },
 ): Promise<void> {
   const count = files.validators.length;
@@ -240,16 +236,16 @@ export async function writeConfigurations(
         keyFile: "keys.json",
         dataDirectory: "data",
         log: { level: "info" },
-        ...(files.isForOlderNodes === true || found !== undefined ? {} : { history: HISTORY_GB_DEFAULT }),
+        ...(found !== undefined ? {} : { history: HISTORY_GB_DEFAULT }),
         // Guests must get in, and a testnet listens on loopback.
-        ...(files.isForOlderNodes !== true && found === undefined && files.genesis?.application === "null" && { open: true }),
+        ...(found === undefined && files.genesis?.application === "null" && { open: true }),
         ...found,
         listen: [loopbackAddressOf(ports[node])],
         ...(files.forecastStepMs && { forecastStepMs: files.forecastStepMs }),
-        ...(files.roundTripMs !== undefined && files.isForOlderNodes !== true && { roundTripMs: files.roundTripMs }),
+        ...(files.roundTripMs !== undefined && { roundTripMs: files.roundTripMs }),
         ...(files.shardWorkers && { shardWorkers: files.shardWorkers[node % files.shardWorkers.length] }),
         peers: await Promise.all(peers),
-        rpc: { ...(files.isForOlderNodes === true ? {} : { origins: ["*"] }), ...found?.rpc, host: loopbackHost(), port },
+        rpc: { origins: ["*"], ...found?.rpc, host: loopbackHost(), port },
         ...(node < count
           ? { bids: files.takesBids, ...(files.signatures && { signatures: files.signatures }) }
           : { builder: { strategy, ...found?.builder, file, endpoint } }),
@@ -369,12 +365,12 @@ function genesisOf(
   return withChosenFinality(isLatest ? withLatestMarkets(genesis) : genesis, plan.chain ?? plan);
 }
 
-/** TN20: the latest by default, unless older nodes run it, or the ledger is to have no root over results, which any module brings. */
+/** TN20: the latest by default, unless the ledger is to have no root over results, which any module brings. */
 async function withPlannedRevision(genesis: Genesis, plan: NetworkPlan): Promise<Genesis> {
   const isWithoutResults = genesis.application === "ledger" && genesis.markets === undefined && hashedPlanOf(genesis.plan) === undefined;
   return withChosenRevision(genesis, {
     revision: plan.chain?.revision ?? plan.revision,
-    fallback: plan.isForOlderNodes === true || isWithoutResults ? 0 : LATEST_REVISION,
+    fallback: isWithoutResults ? 0 : LATEST_REVISION,
     application: plan.applicationFile === undefined ? undefined : (await loadApplication(plan.applicationFile)).api,
   });
 }

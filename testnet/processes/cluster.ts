@@ -20,8 +20,8 @@ import { parametersFor, TESTNET_PASSPHRASE } from "../network/parameters.ts";
 import { longestRoundTripMsOf, type RegionsChoice } from "../options/regions.ts";
 import type { SignaturesChoice } from "../options/signatures_option.ts";
 import type { Route } from "../proxy/connections.ts";
+import { latestRevisionOf } from "./checkout.ts";
 import { inheritedVariables } from "./environments.ts";
-import { hasModules } from "./launcher_program.ts";
 import { inputOf, type Layout, planOf } from "./process_plans.ts";
 import { createSupervisor, ProcessEnded, type ProcessExit, type ProcessPlan, type ReadyLine } from "./processes.ts";
 
@@ -193,7 +193,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       takesBids,
       signatures: options.signatures,
       finality: options.finality,
-      revision: options.revision,
+      revision: options.revision ?? (checkout === undefined ? undefined : latestRevisionOf(checkout)),
       applicationFile: options.applicationFile,
       builderFile: options.builderFile,
       application,
@@ -203,18 +203,13 @@ export function createCluster(options: ClusterOptions): Cluster {
       forecastStepMs: options.forecastStepMs,
       roundTripMs,
       shardWorkers: options.shardWorkers,
-      parameters: {
-        ...parameters,
-        // The checkout may be of release 0.1.0, which knows only these rules.
-        ...(checkout === undefined || hasModules(checkout) ? {} : (await import("../../types/genesis.ts")).FIRST_RULES_PARAMETERS),
-      },
+      parameters,
       chain: options.chain,
       venue: options.venue,
       amendGenesis: options.amendGenesis,
       devName: options.devName,
       plan,
       route: options.route,
-      isForOlderNodes: options.checkoutOf !== undefined,
       bls,
       sealing,
     });

@@ -65,7 +65,7 @@ export function planOf(layout: Layout, index: number, own: string): ProcessPlan 
     logPath: join(own, "log"),
     get commandLine() {
       const checkout = layout.checkoutOf?.(index);
-      const plain = commandLineOf(runtime, launcherOf(checkout, args), args, checkout);
+      const plain = commandLineOf(runtime, launcherOf(args), args, checkout);
       const line = { ...plain, env: { ...plain.env, ...variables } };
       if (layout.hosts !== undefined) return layout.hosts.commandLineOf(index, line);
       return layout.smallDisks?.includes(index) === true ? onSmallDisk(line, join(own, "data")) : line;

@@ -57,5 +57,4 @@ t.test("FF15: chaos --finality fast reaches the genesis and the replay command, 
     t.match(replayCommand, / --finality fast/);
   }
   t.equal(planProcessScenario({ name: "scripted", validators: 4 }, optionsOf("--soak")).chaos.chain?.finality, "fast");
-  t.throws(() => optionsOf("--scenario", "release_upgrade", "--from", import.meta.dirname), /needs a checkout of release 0.3.0 or later/);
 });

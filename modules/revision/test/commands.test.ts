@@ -131,7 +131,7 @@ t.test("RV1: network init and testnet export begin with the latest revision, whe
   t.strictSame([await exported(), await exported("--revision", "0")], [[LATEST], [0]]);
 });
 
-t.test("RV1, TN20: a testnet begins with the latest revision, but not without receipts or with older nodes", async (t) => {
+t.test("RV1, TN20: a testnet begins with the latest revision, but not without receipts", async (t) => {
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const usual = { validators: 1, builders: 0, accounts: 1, takesBids: false, application: "ledger", receipts: true, bls, sealing };
   const make = (more) => writeNetworkFiles({ directory: newDirectory(), ...usual, parameters: parametersFor("ledger", 0), ...more });
@@ -141,7 +141,6 @@ t.test("RV1, TN20: a testnet begins with the latest revision, but not without re
     [{ revision: 0 }, 0],
     [{ receipts: false }, 0],
     [{ receipts: false, finality: "fast" }, 0],
-    [{ isForOlderNodes: true }, 0],
     [{ applicationFile: CLASHING[1] }, 0],
   ];
   for (const [more, revision] of rows) t.equal(revisionOf((await make(more)).genesis), revision, JSON.stringify(more));
@@ -159,8 +158,11 @@ t.test("RV1: chaos --revision reaches the genesis and the replay command", async
   const options = optionsOf("--scenario", "halves", "--revision", "0");
   t.match(readCases(options)[0], { plan: { plan: { chaos: { chain: { revision: 0 } } } }, replayCommand: / --revision 0/ });
   t.equal(planProcessScenario({ name: "scripted", validators: 4 }, options).chaos.chain.revision, 0);
-  t.doesNotThrow(() => optionsOf("--scenario", "release_upgrade", "--from", ".", "--revision", "1"));
-  t.throws(() => optionsOf("--scenario", "release_upgrade", "--from", "docs", "--revision", "1"), /--from needs --revision 0/);
+  const from = (checkout, revision) => readCases(optionsOf("--scenario", "release_upgrade", "--from", checkout, "--revision", revision));
+  t.doesNotThrow(() => from(".", "1"));
+  const previous = t.testdir({ types: { "revisions.ts": "export const LATEST_REVISION = 4;" } });
+  t.throws(() => from(previous, "5"), /has no revision 5; its latest is 4/);
+  t.throws(() => from("docs", "1"), /is no checkout of this project at release 0.7.0 or later/);
 });
 
 t.test("RV4: upgrade plan revision names the next one, with nothing to fill in", async (t) => {
