@@ -23,7 +23,7 @@ const CHAOS_COMMAND_FOLDERS = ["scripts/chaos/", "testnet/scenarios/", "testnet/
 
 /** By the start of a changed path: the folders whose tests reach it without a static import, as a lazy import, a data file or a command. */
 const INDIRECT_FOLDERS: Readonly<Record<string, readonly string[]>> = {
-  "modules/": ["simulator/combined/", "released/"],
+  "modules/": ["simulator/combined/", "released/", "exchange/released/"],
   "exchange/modules/": ["exchange/modules/", "exchange/released/"],
   "chaos/scenario/": ["chaos/scenario/", ...CHAOS_COMMAND_FOLDERS],
   "chaos/faults/": CHAOS_COMMAND_FOLDERS,

@@ -33,6 +33,7 @@ const DENO_TO_NODE = 1.4;
 const NEVER_ROTATED_SECONDS_MAX: Readonly<Record<string, number>> = {
   "": 4,
   "test/released/": 20,
+  "exchange/test/released/": 20,
   "test/consensus/": Number.POSITIVE_INFINITY,
   "test/engine/": Number.POSITIVE_INFINITY,
   "exchange/test/integrations/orders/amendments.": Number.POSITIVE_INFINITY,

@@ -1,4 +1,4 @@
-/** When the SDK adds a gas slot, with a node that answers as the test says. test/released/priced_work.test.ts has a real one. */
+/** When the SDK adds a gas slot, with a node that answers as the test says. exchange/test/released/priced_work.test.ts has a real one. */
 
 import t from "tap";
 import { withGas } from "../../client/gas.ts";

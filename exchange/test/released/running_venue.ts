@@ -6,10 +6,10 @@ import { openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import type { Test } from "tap";
-import { commandLineOf } from "../../command/runtimes.ts";
-import { addToJson, until } from "../support/local_nodes.ts";
-import { moveToFreePorts } from "./released_network.ts";
-import { temporaryDirectory } from "./releases.ts";
+import { commandLineOf } from "../../../command/runtimes.ts";
+import { moveToFreePorts } from "../../../test/released/released_network.ts";
+import { temporaryDirectory } from "../../../test/released/releases.ts";
+import { addToJson, until } from "../../../test/support/local_nodes.ts";
 import { followClockFile } from "./shifted_clock.ts";
 
 export const VALIDATORS = [0, 1, 2, 3] as const;

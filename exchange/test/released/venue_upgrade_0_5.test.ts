@@ -1,9 +1,9 @@
 /** UP16 on real processes: a venue of release 0.5.0 is stopped, gets this release, and then takes a plan. */
 
 import t from "tap";
-import { skipWithout } from "../released/releases.ts";
-import { VALIDATORS } from "../released/running_venue.ts";
-import { fillOldStop, takePlan, upgradeAtOnce } from "../released/trading_venue.ts";
+import { skipWithout } from "../../../test/released/releases.ts";
+import { VALIDATORS } from "./running_venue.ts";
+import { fillOldStop, takePlan, upgradeAtOnce } from "./trading_venue.ts";
 
 t.setTimeout(1_200_000);
 

@@ -3,14 +3,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { createLightClient, createRpc, verifyReceipt } from "../../client/index.ts";
-import { fromHex } from "../../types/bytes.ts";
-import { jsonOf, type LocalNode } from "../support/local_nodes.ts";
-import { unpack } from "./archive.ts";
-import { differences, type Listing, missingNames, readListing } from "./comparison.ts";
+import { createLightClient, createRpc, verifyReceipt } from "../../../client/index.ts";
+import { unpack } from "../../../test/released/archive.ts";
+import { differences, type Listing, missingNames, readListing } from "../../../test/released/comparison.ts";
+import { SURFACE_RELEASE, temporaryDirectory } from "../../../test/released/releases.ts";
+import { type Answer, ask, listMetrics, startAlone, startBuilder, startValidator } from "../../../test/released/replayed_nodes.ts";
+import { jsonOf, type LocalNode } from "../../../test/support/local_nodes.ts";
+import { fromHex } from "../../../types/bytes.ts";
 import { brokenRoutes, listRoutes, type OpenApi } from "./openapi_surface.ts";
-import { SURFACE_RELEASE, temporaryDirectory } from "./releases.ts";
-import { type Answer, ask, listMetrics, startAlone, startBuilder, startValidator } from "./replayed_nodes.ts";
 
 t.setTimeout(240_000);
 

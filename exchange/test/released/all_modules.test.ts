@@ -4,13 +4,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import * as sdk from "../../client/index.ts";
-import { fromHex } from "../../types/bytes.ts";
-import { blockOfAll, jsonOf, type LocalNode, startLocal, until } from "../support/local_nodes.ts";
-import { runSealstone } from "../support/run_sealstone.ts";
-import { unpack } from "./archive.ts";
-import { FEE_ASSET, moveToFreePorts } from "./released_network.ts";
-import { skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
+import * as sdk from "../../../client/index.ts";
+import { unpack } from "../../../test/released/archive.ts";
+import { FEE_ASSET, moveToFreePorts } from "../../../test/released/released_network.ts";
+import { skipWithoutShared, temporaryDirectory, unpackShared } from "../../../test/released/releases.ts";
+import { blockOfAll, jsonOf, type LocalNode, startLocal, until } from "../../../test/support/local_nodes.ts";
+import { runSealstone } from "../../../test/support/run_sealstone.ts";
+import { fromHex } from "../../../types/bytes.ts";
 
 t.setTimeout(900_000);
 

@@ -2,8 +2,8 @@
  *  All the while a bot sends encrypted orders with that release's SDK. */
 
 import t from "tap";
-import { PREVIOUS_RELEASE } from "../../scripts/previous_release.ts";
-import { skipWithout } from "./releases.ts";
+import { PREVIOUS_RELEASE } from "../../../scripts/previous_release.ts";
+import { skipWithout } from "../../../test/released/releases.ts";
 import { VALIDATORS } from "./running_venue.ts";
 import { fillOldStop, takePlan, upgradeInTurn } from "./trading_venue.ts";
 

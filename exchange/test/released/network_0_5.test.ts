@@ -4,14 +4,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import { initNetwork } from "../../cli/network_init.ts";
-import { accountFromSeed } from "../../client/index.ts";
-import { fromHex } from "../../types/bytes.ts";
-import { blockOfAll, jsonOf, type LocalNode } from "../support/local_nodes.ts";
-import { unpack } from "./archive.ts";
-import { accountsOf, configOf, continueIndex, payAndIndex, startThree } from "./indexed_network.ts";
-import { skipWithoutShared, temporaryDirectory, unpackShared } from "./releases.ts";
-import { startAlone } from "./replayed_nodes.ts";
+import { initNetwork } from "../../../cli/network_init.ts";
+import { accountFromSeed } from "../../../client/index.ts";
+import { unpack } from "../../../test/released/archive.ts";
+import { accountsOf, configOf, continueIndex, payAndIndex, startThree } from "../../../test/released/indexed_network.ts";
+import { skipWithoutShared, temporaryDirectory, unpackShared } from "../../../test/released/releases.ts";
+import { startAlone } from "../../../test/released/replayed_nodes.ts";
+import { blockOfAll, jsonOf, type LocalNode } from "../../../test/support/local_nodes.ts";
+import { fromHex } from "../../../types/bytes.ts";
 
 t.setTimeout(900_000);
 

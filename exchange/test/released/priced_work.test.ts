@@ -3,18 +3,18 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import * as sdk from "../../client/index.ts";
-import { plannedModuleOf } from "../../crypto/table_proof.ts";
-import { statements } from "../../exchange/modules/statements/api.ts";
-import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
-import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
-import { writeNetworkFiles } from "../../testnet/network/network_files.ts";
-import { FEE_ASSET, parametersFor, TESTNET_PASSPHRASE } from "../../testnet/network/parameters.ts";
-import { toHex } from "../../types/bytes.ts";
-import { GAS_DEFAULT } from "../../types/fees/work.ts";
-import { jsonOf, startLocal, until } from "../support/local_nodes.ts";
-import { runSealstone } from "../support/run_sealstone.ts";
-import { temporaryDirectory } from "./releases.ts";
+import * as sdk from "../../../client/index.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { loadBlsBackend } from "../../../node/machine/bls_backend.ts";
+import { loadSealingBackend } from "../../../node/machine/sealing_backend.ts";
+import { temporaryDirectory } from "../../../test/released/releases.ts";
+import { jsonOf, startLocal, until } from "../../../test/support/local_nodes.ts";
+import { runSealstone } from "../../../test/support/run_sealstone.ts";
+import { writeNetworkFiles } from "../../../testnet/network/network_files.ts";
+import { FEE_ASSET, parametersFor, TESTNET_PASSPHRASE } from "../../../testnet/network/parameters.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { GAS_DEFAULT } from "../../../types/fees/work.ts";
+import { statements } from "../../modules/statements/api.ts";
 
 t.setTimeout(240_000);
 

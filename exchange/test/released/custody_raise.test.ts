@@ -3,17 +3,17 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { activeOf } from "../../chaos/modules/reading.ts";
-import { plannedModuleOf } from "../../crypto/table_proof.ts";
-import { custody } from "../../exchange/modules/custody/api.ts";
-import { CustodyChain } from "../../exchange/modules/custody/sim/chain.ts";
-import { VENUE } from "../../exchange/modules/custody/sim/fixture.ts";
-import { stateOf } from "../../exchange/modules/custody/sim/reads.ts";
-import { fromHex } from "../../types/bytes.ts";
-import { genesisCodec } from "../../types/genesis.ts";
-import { unpack } from "./archive.ts";
+import { activeOf } from "../../../chaos/modules/reading.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { unpack } from "../../../test/released/archive.ts";
+import { temporaryDirectory } from "../../../test/released/releases.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import { genesisCodec } from "../../../types/genesis.ts";
+import { custody } from "../../modules/custody/api.ts";
+import { CustodyChain } from "../../modules/custody/sim/chain.ts";
+import { VENUE } from "../../modules/custody/sim/fixture.ts";
+import { stateOf } from "../../modules/custody/sim/reads.ts";
 import { openLedger, parseChain, replay } from "./ledger_chains.ts";
-import { temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(600_000);
 

@@ -4,12 +4,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
-import { STATES } from "../support/modules.ts";
-import { unpack } from "./archive.ts";
-import { missingNames, readListing } from "./comparison.ts";
+import { withAllVersions } from "../../../ledger/upgrades/known_modules.ts";
+import { unpack } from "../../../test/released/archive.ts";
+import { missingNames, readListing } from "../../../test/released/comparison.ts";
+import { temporaryDirectory } from "../../../test/released/releases.ts";
+import { STATES } from "../../../test/support/modules.ts";
 import { findDifference, parseChain } from "./ledger_chains.ts";
-import { temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(240_000);
 

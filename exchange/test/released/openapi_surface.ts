@@ -1,6 +1,6 @@
 /** Reduces an OpenAPI document to what programs rely on, whatever its schemas are called, and finds what a later document breaks of it. */
 
-import { type Listing, missingNames } from "./comparison.ts";
+import { type Listing, missingNames } from "../../../test/released/comparison.ts";
 
 interface Schema extends Readonly<Partial<Record<(typeof BOUNDS)[number], number>>> {
   readonly $ref?: string;

@@ -1,20 +1,20 @@
 /** Chains as a release's ledger executed them, without consensus: replays one, and lists the operations, results and events in it. */
 
-import { createBlstBackend } from "../../crypto/bls_blst.ts";
-import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
-import { decodeMarketEvents } from "../../exchange/types/markets/market_event.ts";
-import { createLedger, type Ledger } from "../../ledger/ledger.ts";
-import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../types/application.ts";
-import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
-import { genesisCodec } from "../../types/genesis.ts";
-import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
-import { operationRunsOf } from "../../types/modules/long_operation.ts";
-import { localErrorOf } from "../../types/modules/result_codes.ts";
-import { KERNEL_ID } from "../../types/modules/upgrade_plan.ts";
-import { decodeContent } from "../../types/sealing/envelope.ts";
-import { OPERATION_KINDS, type Operation, signedTransactionCodec } from "../../types/transactions/transaction.ts";
-import { STATES } from "../support/modules.ts";
+import { createBlstBackend } from "../../../crypto/bls_blst.ts";
+import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
+import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
+import { STATES } from "../../../test/support/modules.ts";
+import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
+import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import { genesisCodec } from "../../../types/genesis.ts";
+import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
+import { operationRunsOf } from "../../../types/modules/long_operation.ts";
+import { localErrorOf } from "../../../types/modules/result_codes.ts";
+import { KERNEL_ID } from "../../../types/modules/upgrade_plan.ts";
+import { decodeContent } from "../../../types/sealing/envelope.ts";
+import { OPERATION_KINDS, type Operation, signedTransactionCodec } from "../../../types/transactions/transaction.ts";
+import { decodeMarketEvents } from "../../types/markets/market_event.ts";
 
 export interface RecordedBlock extends Pick<ExecutableBlock, "rules" | "built" | "keySharing" | "epoch"> {
   readonly afterMs: number;

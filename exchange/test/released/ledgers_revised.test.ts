@@ -4,10 +4,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { unpack } from "./archive.ts";
-import { missingNames, readListing } from "./comparison.ts";
+import { unpack } from "../../../test/released/archive.ts";
+import { missingNames, readListing } from "../../../test/released/comparison.ts";
+import { temporaryDirectory } from "../../../test/released/releases.ts";
 import { findDifference, parseChain } from "./ledger_chains.ts";
-import { temporaryDirectory } from "./releases.ts";
 
 t.setTimeout(600_000);
 

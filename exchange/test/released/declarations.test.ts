@@ -1,13 +1,13 @@
 /** CL14: clients refuse a module whose declaration has another hash than theirs, and plans name it. So a released version keeps its hash. */
 
 import t from "tap";
-import { declarationHashOf } from "../../crypto/table_proof.ts";
-import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
-import { MODULES } from "../../modules/index.ts";
-import { latestAt } from "../../node/config/template_modules.ts";
-import { REVISION_MODULES } from "../../types/modules/revision.ts";
-import { missingNames, readListing } from "./comparison.ts";
-import { MODULAR_RELEASES } from "./releases.ts";
+import { declarationHashOf } from "../../../crypto/table_proof.ts";
+import { withAllVersions } from "../../../ledger/upgrades/known_modules.ts";
+import { MODULES } from "../../../modules/index.ts";
+import { latestAt } from "../../../node/config/template_modules.ts";
+import { missingNames, readListing } from "../../../test/released/comparison.ts";
+import { MODULAR_RELEASES } from "../../../test/released/releases.ts";
+import { REVISION_MODULES } from "../../../types/modules/revision.ts";
 
 for (const release of MODULAR_RELEASES) {
   t.test(`release ${release}: every version of its modules is still declared, with the same id and hash`, async (t) => {

@@ -1,10 +1,10 @@
 /** RV6: a network of release 0.7.0 executes its blocks again, to that release's roots, and its index continues. */
 
 import t from "tap";
-import { blockOfAll, jsonOf } from "../support/local_nodes.ts";
-import { unpack } from "./archive.ts";
-import { accountsOf, payAndIndex, startThree } from "./indexed_network.ts";
-import { temporaryDirectory } from "./releases.ts";
+import { unpack } from "../../../test/released/archive.ts";
+import { accountsOf, payAndIndex, startThree } from "../../../test/released/indexed_network.ts";
+import { temporaryDirectory } from "../../../test/released/releases.ts";
+import { blockOfAll, jsonOf } from "../../../test/support/local_nodes.ts";
 
 t.setTimeout(900_000);
 

@@ -4,11 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import * as currentSdk from "../../client/index.ts";
-import { blocksOf } from "../../scripts/docs/blocks.ts";
-import { until } from "../support/local_nodes.ts";
-import { runSealstone } from "../support/run_sealstone.ts";
-import { checkOut } from "./releases.ts";
+import * as currentSdk from "../../../client/index.ts";
+import { blocksOf } from "../../../scripts/docs/blocks.ts";
+import { checkOut } from "../../../test/released/releases.ts";
+import { until } from "../../../test/support/local_nodes.ts";
+import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { startVenue, VALIDATORS } from "./running_venue.ts";
 
 const fileOf = (hasBot) => `
