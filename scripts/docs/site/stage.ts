@@ -15,7 +15,7 @@ export interface Staged {
 /** Code is matched too, so that nothing inside it is taken for a link or a comment. */
 const PART = /^ *(`{3,})[\s\S]*?^ *\1 *$|^ *<!--[\s\S]*?-->\n?|`[^`]*`|(!?)\[((?:`[^`]*`|[^\]`])*)\]\(([^)\s]+)\)/gm;
 const IMAGE = /\.(png|jpe?g|gif|webp|svg)$/;
-const STAGED = /\.(md|ya?ml)$|^(docs|scripts\/examples)\//;
+const STAGED = /\.(md|ya?ml)$|^(docs|(exchange\/)?examples)\//;
 /** The search covers the manual and these, and leaves out listings and the READMEs of folders. */
 const SEARCHED = /^docs\/.*\.md$|(^|\/)[A-Z]+(?<!README)\.md$/;
 

@@ -179,3 +179,9 @@ t.test("stage: what the manual links to becomes a page, and only a missing file 
   t.equal(String(files.get("a/p.png")), "image");
   t.same(deadLinks, ["docs/a/page.md links to gone.md, which does not exist"]);
 });
+
+t.test("stage: the examples of the cluster and of the exchange become listings", async (t) => {
+  const page = "[a](../examples/a.ts) [b](../exchange/examples/b.ts)";
+  const root = folderWith(t, { "docs/page.md": page, "examples/a.ts": "a", "exchange/examples/b.ts": "b" });
+  t.same([...stage(root, ["docs/page.md"]).files.keys()], ["page.md", "source/examples/a_ts.md", "source/exchange/examples/b_ts.md"]);
+});
