@@ -113,7 +113,7 @@ function withoutSimulationAndCommands({ directory, isPackage }: BundleTarget): P
   return {
     name: "without simulation and commands",
     setup(build) {
-      build.onResolve({ filter: /^\.\/\w+\/(sim|commands)\b/ }, ({ path, resolveDir }) => {
+      build.onResolve({ filter: /^(\.|\.\.\/exchange\/modules)\/\w+\/(sim|commands)\b/ }, ({ path, resolveDir }) => {
         const file = join(resolveDir, path);
         return { path: isPackage ? relative(directory, file) : pathToFileURL(file).href, external: true };
       });
