@@ -1,4 +1,4 @@
-/** Two processes with one validator's key, a process that died without a word, and validators of an older release. */
+/** Two processes with one validator's key, a process that died without a word, and a validator that is too old. */
 
 import { multiaddr } from "@multiformats/multiaddr";
 import type { Test } from "tap";
