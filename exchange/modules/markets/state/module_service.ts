@@ -8,7 +8,6 @@ import { PAYLOAD } from "../../../../ledger/transactions/transaction_bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
 import { CANCEL_SIDES } from "../../../../types/markets/market_operation.ts";
-import type { MarketParameters } from "../../../../types/markets/parameters.ts";
 import { MARKET_STATES, type Market, type MarketAsset, type SubaccountId } from "../../../../types/markets/terms.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
@@ -70,7 +69,7 @@ export class ModuleService implements MarketsService {
     });
   }
 
-  get parameters(): MarketParameters {
+  get parameters(): MarketsService["parameters"] {
     return presentParametersOf(this.#state);
   }
 
