@@ -40,7 +40,7 @@ function namedBy(command: Command, [word, ...rest]: readonly string[]): Command 
 
 function stop(this: Command, args: readonly string[] = []): never {
   delete listing[current.command];
-  list(namedBy(this, args), current.command);
+  list(current.command === "sealstone" ? this : namedBy(this, args), current.command);
   throw new Error("the flags are listed");
 }
 Object.assign(Command.prototype, { parse: stop, parseAsync: stop });
@@ -57,7 +57,9 @@ registerHooks({
 
 function lineOf(command: string): readonly string[] {
   const [first, ...rest] = command.split(" ");
-  if (first === "sealstone") return [String(bin.sealstone).replace("dist/", "").replace(/\.js$/, ".ts"), ...rest];
+  // Only shell completion loads all commands.
+  const named = rest.length === 0 ? ["complete"] : rest;
+  if (first === "sealstone") return [String(bin.sealstone).replace("dist/", "").replace(/\.js$/, ".ts"), ...named];
   const [, name = "", ...words] = rest;
   return [...(/\S+\.ts\b.*/.exec(scripts[name] ?? "")?.[0].split(" ") ?? []), ...words];
 }
