@@ -6,7 +6,7 @@ import { signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
 import { createHost } from "../../p2p/transport/host.ts";
-import { BUILDER_PROTOCOL, HANDSHAKE_PROTOCOL, lengthPrefixed } from "../../p2p/wire.ts";
+import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL, lengthPrefixed } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
 import { TAGS } from "../../types/votes/signing.ts";
@@ -93,7 +93,7 @@ t.test("links: a bid from a validator that does not keep to this, never handed o
   const host = await createHost(hostOptions(1), () => false);
   await host.start();
   t.teardown(() => host.stop());
-  await host.handle(BUILDER_PROTOCOL, () => undefined);
+  await host.handle(CONSENSUS_PROTOCOL, () => undefined);
   const connection = await host.dial(multiaddr(node.network.addresses[0] ?? ""));
   const context = {
     ...hostOptions(1),
@@ -103,7 +103,7 @@ t.test("links: a bid from a validator that does not keep to this, never handed o
     check: () => undefined,
   };
   t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
-  const stream = await connection.newStream(BUILDER_PROTOCOL);
+  const stream = await connection.newStream(CONSENSUS_PROTOCOL);
   await until("the link", () => node.links.get(1) === true);
   stream.send(lengthPrefixed(encodeMessage(bidMessage(1))));
   await until("the connection is closed", () => connection.status !== "open" && node.links.get(1) === false);
