@@ -18,7 +18,6 @@ import process from "node:process";
 import { type Command, Option } from "commander";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
 import { PACKAGE_ROOT } from "../command/module_file.ts";
-import { PROJECT_ROOT } from "../command/paths.ts";
 import { printResult } from "../command/result.ts";
 import { readBytesSync, readTextFileSync } from "../node/config/text_file.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
@@ -147,7 +146,7 @@ function replaceFile(path: string, text: string): void {
 
 /** The example as a user writes it: with the package's entries in place of relative imports. */
 function exampleText(name: string): string {
-  return readFileSync(join(PROJECT_ROOT, name), "utf8")
+  return readFileSync(join(PACKAGE_ROOT, name), "utf8")
     .replace(/"(?:\.\.\/)+scripts\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
     .replace(/"(\.\.\/)+client\/index\.ts"/g, '"sealstone"')
     .replaceAll("./names_scenario.yaml", "./scenario.yaml")

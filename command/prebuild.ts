@@ -67,8 +67,6 @@ const NODE_FOLDERS = [
 ];
 
 export const PREBUILDS = join(CACHE, "prebuilds");
-/** The package's folder with its one prebuild, which has only the testnet and its nodes, and none of other people's packages. */
-export const PACKAGE_PREBUILD = "prebuild";
 
 /** npm writes it with each installation. */
 const INSTALLED = join("node_modules", ".package-lock.json");
@@ -108,11 +106,10 @@ export function findNodePrebuild(root: string, prebuilds: string): string | unde
   }
 }
 
-const isPrebuildWanted = (): boolean => OWN_RUNTIME === "node" && (process.env.SEALSTONE_SOURCES ?? "") === "";
+/** The package is bundled already. */
+const isPrebuildWanted = (): boolean => !IS_PACKAGE && OWN_RUNTIME === "node" && (process.env.SEALSTONE_SOURCES ?? "") === "";
 
-/** The package's sources never change, so its prebuild is always the same. */
 function pinnedDirectory(): string | undefined {
-  if (IS_PACKAGE) return join(PROJECT_ROOT, PACKAGE_PREBUILD);
   const pinned = process.env[PINNED_VARIABLE] ?? "";
   return dirname(pinned) === PREBUILDS && existsSync(pinned) ? pinned : undefined;
 }

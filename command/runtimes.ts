@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { COMPILE_CACHE } from "./compile_cache.ts";
 import { CommandFailure } from "./failure.ts";
-import { IS_PACKAGE, moduleFile } from "./module_file.ts";
+import { moduleFile } from "./module_file.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
 import { findPrebuilt, PREBUILT_PROGRAMS, prebuildDirectory } from "./prebuild.ts";
 import { neededVersionOf } from "./versions.ts";
@@ -73,8 +73,7 @@ export function commandLineOf(name: RuntimeName, script: string, args: readonly 
   const path = checkout === undefined ? join(PROJECT_ROOT, moduleFile(script)) : join(checkout, script);
   // SP9: a flag on the command line would override the operator's.
   const flags = /max.semi.space.size/.test(process.env[FLAG_VARIABLES[name]] ?? "") ? [] : [SEMI_SPACE_FLAG];
-  // Deno runs a prebuild with the project's configuration, which the package lacks.
-  const isPrebuilt = checkout === undefined && (name === "node" || !IS_PACKAGE) && PREBUILT_PROGRAMS.some((program) => program === script);
+  const isPrebuilt = checkout === undefined && PREBUILT_PROGRAMS.some((program) => program === script);
   const file = (isPrebuilt ? findPrebuilt(script, prebuildDirectory()) : undefined) ?? path;
   const first = checkout === undefined ? preload : undefined;
   const imports = first === undefined ? [] : [name === "node" ? "--import" : "--preload", first.file];

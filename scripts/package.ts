@@ -1,4 +1,4 @@
-/** Builds the package that `npm pack` and an install from a git address make: JavaScript with types and source maps in `dist/`. A checkout needs none
+/** Builds the package that `npm pack` and an install from a git address make: bundled JavaScript and its types in `dist/`. A checkout needs none
  *  of it. */
 
 import process from "node:process";
@@ -48,7 +48,7 @@ async function main(args: readonly string[]): Promise<number> {
     throw usageFailure(`--node must be a version such as 26 or ${NODE_VERSION_MIN}, not ${JSON.stringify(node)}`);
   await buildPackage();
   // These two import development packages, which a checkout may lack when it is installed.
-  if (options["for-install"] !== true) (await import("./package/client_build.ts")).buildClient();
+  if (options["for-install"] !== true) await (await import("./package/client_build.ts")).buildClient();
   if (options.check === true) await (await import("./package/check.ts")).checkPackage(node);
   return EXIT_CODES.ok;
 }

@@ -3,6 +3,7 @@
 
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { IS_PACKAGE } from "../../command/module_file.ts";
 import type { BlockChange, DefinedChaos } from "../../ledger/modules/chaos_definition.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { ModuleFailure } from "../../types/modules/event.ts";
@@ -190,7 +191,8 @@ export function describeTally({ results, thrown }: TallySummary): readonly strin
 }
 
 const ROOT = dirname(dirname(import.meta.dirname));
-const KERNEL_FOLDERS = ["chaos", "simulator", "ledger", "types", "exchange/types", "node/modules"].map(
+/** A file of the package joins sources of several folders, and a user's module lies outside of it. */
+const KERNEL_FOLDERS = (IS_PACKAGE ? [""] : ["chaos", "simulator", "ledger", "types", "exchange/types", "node/modules"]).map(
   (folder) => `${pathToFileURL(join(ROOT, folder)).href}/`,
 );
 

@@ -27,7 +27,7 @@ export const BUILT = join(PROJECT_ROOT, "client", "dashboard", "built");
 /** Level 9 gains nothing on Node, and gives larger files on Deno. */
 export const GZIP_LEVEL = 8;
 const SITE_SOURCE = join(PROJECT_ROOT, "exchange", "scripts", "dashboard", "site");
-const BUILT_SITE = `${BUILT}_site`;
+export const BUILT_SITE = `${BUILT}_site`;
 /** The folders with the dashboard's sources. */
 const PARTS = ["client", "crypto", "exchange", "modules", "replicate", "scripts/dashboard", "types", "package-lock.json"];
 const BUILD_MS_MAX = 120_000;

@@ -1,4 +1,4 @@
-/** Bundles programs with esbuild, for a checkout's prebuild and for the package. Finding and linking files is the larger part of loading,
+/** Bundles programs with esbuild, for a checkout's prebuild. Finding and linking files is the larger part of loading,
  *  so the code that a program always needs goes into few files. Lazy imports stay lazy. */
 
 import { globSync, readFileSync } from "node:fs";
@@ -8,11 +8,8 @@ import type { Metafile, Plugin } from "esbuild";
 import { entryNameOf, type PrebuiltProgram } from "../../command/prebuild.ts";
 
 export interface BundleTarget {
-  /** A checkout, or the compiled package. */
   readonly root: string;
   readonly directory: string;
-  /** The package is moved after its build, and takes its dependencies from the installation. */
-  readonly isPackage: boolean;
 }
 
 export interface BundleKind {
@@ -39,17 +36,16 @@ export const TESTNET_BUNDLE: BundleKind = {
 /** The namespace of the modules that stand in for lazy imports. It is a prefix of their names among a bundle's inputs. */
 export const LAZY = "lazy";
 /** These packages load binaries relative to their own path. */
-const NATIVE_PACKAGES = ["sodium-native", "@chainsafe/blst", "@chainsafe/hashtree"];
+export const NATIVE_PACKAGES = ["sodium-native", "@chainsafe/blst", "@chainsafe/hashtree"];
 /** For packages that are written as CommonJS. */
 const REQUIRE = 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);';
 
 export async function bundlePrograms(target: BundleTarget, programs: readonly PrebuiltProgram[], kind: BundleKind): Promise<Metafile> {
   const { build } = await import("esbuild");
-  const { root, directory, isPackage } = target;
-  const fileOf = (source: string): string => join(root, isPackage ? source.replace(/\.ts$/, ".js") : source);
-  const base = (kind.base ?? []).flatMap((pattern) => globSync(relative(root, fileOf(pattern)), { cwd: root }).sort());
+  const { root, directory } = target;
+  const base = (kind.base ?? []).flatMap((pattern) => globSync(pattern, { cwd: root }).sort());
   const { metafile } = await build({
-    entryPoints: programs.map((program) => ({ in: fileOf(program), out: entryNameOf(program) })),
+    entryPoints: programs.map((program) => ({ in: join(root, program), out: entryNameOf(program) })),
     absWorkingDir: root,
     outdir: directory,
     outExtension: { ".js": ".mjs" },
@@ -60,11 +56,11 @@ export async function bundlePrograms(target: BundleTarget, programs: readonly Pr
     format: "esm",
     platform: "node",
     target: "esnext",
-    ...(isPackage ? { packages: "external" as const } : { external: NATIVE_PACKAGES }),
+    external: NATIVE_PACKAGES,
     banner: { js: REQUIRE },
     plugins: [
-      ownFiles(target, kind),
-      ...(kind.isOfNode === true ? [withoutSimulationAndCommands(target)] : []),
+      ownFiles(kind),
+      ...(kind.isOfNode === true ? [withoutSimulationAndCommands()] : []),
       ...(base.length > 0 ? [withBase(root, base)] : []),
     ],
     // A node keeps its source in memory, at two bytes a character if one comment is not ASCII. Names stay, for stack traces.
@@ -73,30 +69,23 @@ export async function bundlePrograms(target: BundleTarget, programs: readonly Pr
   return metafile;
 }
 
-function ownFiles(target: BundleTarget, { eager }: BundleKind): Plugin {
+function ownFiles({ eager }: BundleKind): Plugin {
   return {
     name: "own files",
     setup(build) {
-      build.onLoad({ filter: target.isPackage ? /\.js$/ : /\.ts$/, namespace: "file" }, ({ path }) => {
-        const positions = positionsOf(path, target);
+      build.onLoad({ filter: /\.ts$/, namespace: "file" }, ({ path }) => {
+        const positions = positionsOf(path);
         const position = (_: string, name: keyof typeof positions): string => positions[name];
         const source = readFileSync(path, "utf8").replace(/import\.meta\.(url|dirname|filename)/g, position);
-        return { loader: target.isPackage ? "js" : "ts", contents: eager === undefined ? source : withStaticImports(source, eager) };
+        return { loader: "ts", contents: eager === undefined ? source : withStaticImports(source, eager) };
       });
     },
   };
 }
 
 /** The expressions that replace `import.meta` in a file. Worker threads and data files resolve relative to the file, not to the bundle. */
-function positionsOf(path: string, { directory, isPackage }: BundleTarget): Readonly<Record<"url" | "dirname" | "filename", string>> {
-  if (!isPackage)
-    return { url: JSON.stringify(pathToFileURL(path).href), dirname: JSON.stringify(dirname(path)), filename: JSON.stringify(path) };
-  const pathOf = (to: string) => `require("node:path").join(import.meta.dirname, ${JSON.stringify(relative(directory, to))})`;
-  return {
-    url: `import.meta.resolve(${JSON.stringify(relative(directory, path))})`,
-    dirname: pathOf(dirname(path)),
-    filename: pathOf(path),
-  };
+function positionsOf(path: string): Readonly<Record<"url" | "dirname" | "filename", string>> {
+  return { url: JSON.stringify(pathToFileURL(path).href), dirname: JSON.stringify(dirname(path)), filename: JSON.stringify(path) };
 }
 
 function withStaticImports(source: string, eager: RegExp): string {
@@ -109,13 +98,13 @@ function withStaticImports(source: string, eager: RegExp): string {
   return [rewritten, ...imports].join("\n");
 }
 
-function withoutSimulationAndCommands({ directory, isPackage }: BundleTarget): Plugin {
+function withoutSimulationAndCommands(): Plugin {
   return {
     name: "without simulation and commands",
     setup(build) {
       build.onResolve({ filter: /^(\.|\.\.\/exchange\/modules)\/\w+\/(sim|commands)\b/ }, ({ path, resolveDir }) => {
         const file = join(resolveDir, path);
-        return { path: isPackage ? relative(directory, file) : pathToFileURL(file).href, external: true };
+        return { path: pathToFileURL(file).href, external: true };
       });
     },
   };

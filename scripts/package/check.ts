@@ -1,6 +1,6 @@
 /** Checks that both packages work without a checkout: packs them, installs each into an empty folder, and runs them there. */
 
-import { existsSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
@@ -10,16 +10,19 @@ import { assert } from "../../types/assert.ts";
 import { manualPages, readPage } from "../docs/blocks.ts";
 import { runManual } from "../docs/run_manual.ts";
 import { TARGET } from "./build.ts";
-import { installClient, tradeInChromium, tradeOnNode } from "./client_check.ts";
+import { installClient, tradeInChromium, tradeOnNode, tradeWithFullPackage } from "./client_check.ts";
 import { checkEmbeddedNode } from "./embedded_node.ts";
 import { deadLinksOf } from "./links.ts";
 import { requireSmallPage } from "./page_size.ts";
 import { createProject, type Project } from "./project.ts";
 import { checkReplicas } from "./replica_check.ts";
+import { checkTypes } from "./types_check.ts";
 import { withVenue } from "./venue.ts";
 
 /** Installed by the check, so that `npm ci` does not have to. */
 const PUBLINT = "publint@0.3.25";
+/** An install pays for each file three times: when npm lists it, packs it and unpacks it. */
+const FILES_MAX = 1_860;
 
 /** `nodeVersion` is the version of Node to install and run it on. Throws CommandFailure "crash" with the cause. */
 export async function checkPackage(nodeVersion: string): Promise<void> {
@@ -33,8 +36,11 @@ export async function checkPackage(nodeVersion: string): Promise<void> {
     const node = join(full.folder, "node_modules", "node", "bin", "node");
     const publint = join(full.folder, "node_modules", ".bin", "publint");
     await both(checkCommand(full, node), full.run(node, [publint, "run", packedClient, "--strict"]));
-    await withVenue(full, node, (venue) => both(tradeOnNode(client, venue, node), tradeInChromium(client, venue)));
-    await checkEmbeddedNode(full, node);
+    await withVenue(full, node, async (venue) => {
+      await both(tradeOnNode(client, venue, node), tradeInChromium(client, venue.buyers.inChromium));
+      await tradeWithFullPackage({ full, client }, venue);
+    });
+    await both(checkEmbeddedNode(full, node), checkTypes(full, node));
     await runInstallingPages({ packed, node });
   } catch (error) {
     throw new CommandFailure("crash", `the package does not work by itself: ${messageOf(error)}`);
@@ -52,10 +58,12 @@ async function both<First, Second>(first: Promise<First>, second: Promise<Second
 async function checkCommand(project: Project, node: string): Promise<void> {
   const root = join(project.folder, "node_modules", "sealstone");
   requireManual(root);
+  const files = readdirSync(root, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  assert(files.length <= FILES_MAX, `the package has at most ${FILES_MAX} files, not ${files.length}`);
   assert(existsSync(join(root, "dist", "client", "dashboard", "built_site", "index.html")), "the package has the built site");
   const command = join(root, "dist", "scripts", "sealstone.js");
   await project.run(node, [command, "testnet", "--duration", "3", "--load", "20"]);
-  // The ticket is compiled only for this, and the stand-ins are found by the names of compiled files.
+  // The ticket is bundled only for this, and each file that has a stand-in must have kept its own path.
   await project.run(node, [command, "simulate", "--clients", "--seed", "2"]);
   // This loads all that a running signer imports.
   await project.run(node, [command, "signer", "--help"]);

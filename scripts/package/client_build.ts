@@ -1,17 +1,21 @@
-/** `@sealstone/client` for npm: the compiled files that JSR's entries in deno.json reach, and only the packages that those import. */
+/** `@sealstone/client` for npm: JSR's entries in deno.json, bundled. Of other people's packages it contains only the SSZ library. */
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join, posix } from "node:path";
+import { join, posix, relative } from "node:path";
 import ts from "typescript";
 import { PROJECT_ROOT } from "../../command/paths.ts";
 import { assert } from "../../types/assert.ts";
-import { TARGET } from "./build.ts";
+import { writeFiles } from "./build.ts";
+import { bundleCode, isOwn, packageOf } from "./code.ts";
+import { declarationsOf } from "./declarations.ts";
+import { LICENCES_FILE, licencesOf } from "./licences.ts";
 
 export const CLIENT_TARGET = join(PROJECT_ROOT, ".sealstone", "client");
 
 /** CL29: the SDK signs, seals and verifies faster with these, and works without them. */
 const OPTIONAL_PEERS = ["@chainsafe/blst", "libsodium-wrappers-sumo", "sodium-native"];
-const SOURCE_MAP = /\/\/# sourceMappingURL=\S+\s*$/;
+/** In chunks it runs in a browser only as `bundleCode` changes it. */
+const BUNDLED = ["@chainsafe/ssz", "@chainsafe/as-sha256"];
 
 interface JsrManifest {
   readonly name: string;
@@ -26,51 +30,25 @@ interface NpmManifest {
   readonly dependencies: Readonly<Record<string, string>>;
 }
 
-/** Needs the `dist/` of `buildPackage`. */
-export function buildClient(): void {
+export async function buildClient(): Promise<void> {
   const jsr = readManifest<JsrManifest>("deno.json");
-  const entries = Object.values(jsr.exports).flatMap((source) => Object.values(compiledOf(source)));
-  const { files, packages } = importedBy(entries);
+  const entries = Object.values(jsr.exports).map((source) => posix.normalize(source));
   rmSync(CLIENT_TARGET, { recursive: true, force: true });
-  for (const file of files) {
-    assert(isOnJsr(file.replace(/\.(d\.ts|js)$/, ".ts"), jsr), `deno.json publishes the source of ${file}, which the SDK imports`);
-    const copy = join(CLIENT_TARGET, file);
-    cpSync(join(TARGET, file), copy);
-    // Maps and their sources would double the size, and the compiled files keep names and comments.
-    writeFileSync(copy, readFileSync(copy, "utf8").replace(SOURCE_MAP, ""));
-  }
+  const { modules, externals } = await bundleCode({ root: PROJECT_ROOT, target: CLIENT_TARGET, entries, packages: BUNDLED });
+  writeFileSync(join(CLIENT_TARGET, LICENCES_FILE), licencesOf(modules));
+  const declarations = declarationsOf(PROJECT_ROOT, entries);
+  const sources = modules.filter((path) => path.startsWith(PROJECT_ROOT) && isOwn(path)).map((path) => relative(PROJECT_ROOT, path));
+  for (const source of [...sources, ...declarations.keys()])
+    assert(isOnJsr(source, jsr), `deno.json publishes ${source}, which the SDK imports`);
+  writeFiles(
+    CLIENT_TARGET,
+    [...declarations].map(([source, text]) => [compiledOf(source).types, text]),
+  );
+  const ofTypes = [...declarations.values()].flatMap((text) => ts.preProcessFile(text).importedFiles.map(({ fileName }) => fileName));
+  const packages = new Set([...externals, ...ofTypes].filter((specifier) => !specifier.startsWith(".")).map(packageOf));
   cpSync(join(PROJECT_ROOT, "LICENSE"), join(CLIENT_TARGET, "LICENSE"));
   cpSync(join(PROJECT_ROOT, "scripts", "package", "client_readme.md"), join(CLIENT_TARGET, "README.md"));
-  writeFileSync(join(CLIENT_TARGET, "package.json"), `${JSON.stringify(manifestOf(jsr, packages), undefined, 2)}\n`);
-}
-
-/** Follows static, lazy and type imports. Paths are relative to `dist/`. */
-function importedBy(entries: readonly string[]): Readonly<Record<"files" | "packages", readonly string[]>> {
-  const files = new Set(entries.map((entry) => posix.normalize(entry)));
-  const packages = new Set<string>();
-  // The loop also visits what it adds.
-  for (const file of files) {
-    for (const specifier of specifiersIn(join(TARGET, file))) {
-      if (specifier.startsWith(".")) {
-        const compiled = compiledOf(posix.join(posix.dirname(file), specifier));
-        files.add(file.endsWith(".d.ts") ? compiled.types : compiled.default);
-      } else packages.add(specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/"));
-    }
-  }
-  return { files: [...files], packages: [...packages].sort() };
-}
-
-/** Walks the syntax tree, because `ts.preProcessFile` misses `export * as name from`. */
-function specifiersIn(path: string): readonly string[] {
-  const found: (ts.Node | undefined)[] = [];
-  function visit(node: ts.Node): void {
-    if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) found.push(node.moduleSpecifier);
-    if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) found.push(node.arguments[0]);
-    if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument)) found.push(node.argument.literal);
-    ts.forEachChild(node, visit);
-  }
-  visit(ts.createSourceFile(path, readFileSync(path, "utf8"), ts.ScriptTarget.Latest));
-  return found.flatMap((node) => (node !== undefined && ts.isStringLiteral(node) ? [node.text] : []));
+  writeFileSync(join(CLIENT_TARGET, "package.json"), `${JSON.stringify(manifestOf(jsr, [...packages].sort()), undefined, 2)}\n`);
 }
 
 function manifestOf({ name, exports }: JsrManifest, packages: readonly string[]): object {

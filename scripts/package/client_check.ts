@@ -1,7 +1,7 @@
 /** Checks `@sealstone/client` in a project that has nothing else: its size, and the example of its README on Node and in Chromium. */
 
 import { deepStrictEqual } from "node:assert";
-import { lstatSync, readdirSync, writeFileSync } from "node:fs";
+import { lstatSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -46,8 +46,18 @@ export async function tradeOnNode(project: Project, { buyers, exports }: Venue, 
   deepStrictEqual(JSON.parse(printed), { order: TRADED, exports });
 }
 
+/** The manual imports `sealstone` itself in a browser. */
+export async function tradeWithFullPackage(
+  { full, client }: Readonly<Record<"full" | "client", Project>>,
+  { buyers }: Venue,
+): Promise<void> {
+  const example = readFileSync(join(client.folder, "example.js"), "utf8");
+  writeFileSync(join(full.folder, "example.js"), example.replace('"@sealstone/client"', '"sealstone"'));
+  await tradeInChromium(full, buyers.withFullPackage);
+}
+
 /** Without Chromium it only bundles, and says so. */
-export async function tradeInChromium({ folder }: Project, { buyers }: Venue): Promise<void> {
+export async function tradeInChromium({ folder }: Project, buyer: object): Promise<void> {
   const bundled = await build({
     absWorkingDir: folder,
     entryPoints: ["example.js"],
@@ -69,5 +79,5 @@ export async function tradeInChromium({ folder }: Project, { buyers }: Venue): P
   await using browser = await openBrowser(executable);
   const page = await browser.newPage();
   await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
-  deepStrictEqual(await page.evaluate(`import("/example.js").then(({ buy }) => buy(${JSON.stringify(buyers.inChromium)}))`), TRADED);
+  deepStrictEqual(await page.evaluate(`import("/example.js").then(({ buy }) => buy(${JSON.stringify(buyer)}))`), TRADED);
 }

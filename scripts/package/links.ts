@@ -1,5 +1,4 @@
-/** The links of the package's Markdown files. npm packs those files as they are, so the package also has the sources that they link to,
- *  which its source maps need anyway. It has no tests. */
+/** The links of the package's Markdown files, which npm packs as they are. */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, posix, sep } from "node:path";
@@ -13,19 +12,22 @@ export function isShipped(path: string, files: readonly string[]): boolean {
   return ["README.md", "LICENSE", "package.json"].includes(path) || (last !== undefined && !last.startsWith("!"));
 }
 
-/** A message for each link of a Markdown file, and each source of a source map, that the installed package in `root` lacks. */
+/** The package has all that the manual links to. Of what a specification or a folder's README links to, it has only the documents. */
+export const isPromisedLink = ({ from, to }: Readonly<Record<"from" | "to", string>>): boolean =>
+  from.startsWith("docs/") || !from.includes("/") || to.endsWith(".md");
+
+/** A message for each promised link that leads nowhere in the installed package in `root`. */
 export function deadLinksOf(root: string): readonly string[] {
   const paths = readdirSync(root, { recursive: true, encoding: "utf8" }).filter((path) => !path.split(sep).includes("node_modules"));
   return paths.flatMap((path) =>
     targetsOf(join(root, path))
+      .filter((target) => isPromisedLink({ from: path, to: target }))
       .filter((target) => !existsSync(join(root, dirname(path), target)) || join(dirname(path), target).startsWith(".."))
       .map((target) => `${path} refers to ${target}, which the package lacks`),
   );
 }
 
 function targetsOf(file: string): readonly string[] {
-  if (file.endsWith(".js.map") && !file.includes(`${sep}built${sep}`))
-    return (JSON.parse(readFileSync(file, "utf8")) as { readonly sources: readonly string[] }).sources;
   if (!file.endsWith(".md")) return [];
   return Array.from(readFileSync(file, "utf8").replace(CODE, "").matchAll(RELATIVE_LINK), ([, target = ""]) => decodeURIComponent(target));
 }

@@ -16,14 +16,12 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Metafile } from "esbuild";
-import { IS_PACKAGE } from "../../command/module_file.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
 import {
   isNodeSource,
   isPrebuildSource,
   LAUNCHER_PROGRAM,
   NODE_PROGRAM,
-  PACKAGE_PREBUILD,
   PREBUILT_FOLDERS,
   PREBUILT_PROGRAMS,
   type PrebuiltProgram,
@@ -40,18 +38,10 @@ const TESTNET_PROGRAMS: readonly PrebuiltProgram[] = ["scripts/programs/testnet.
 const SIGNATURE_WORKER: PrebuiltProgram = "node/ingress/signature_worker.ts";
 const WITH_OWN_BUNDLE = [...TESTNET_PROGRAMS, NODE_PROGRAM, LAUNCHER_PROGRAM, THREAD_PROGRAM, SIGNATURE_WORKER];
 
-/** Bundles the testnet and its nodes in the compiled package at `root`. Its other programs run unbundled. */
-export async function makePackagePrebuild(root: string): Promise<void> {
-  const target = { root, directory: join(root, PACKAGE_PREBUILD), isPackage: true };
-  await bundlePrograms(target, TESTNET_PROGRAMS, TESTNET_BUNDLE);
-  await bundlePrograms(target, [LAUNCHER_PROGRAM], NODE_BUNDLE);
-  for (const program of [THREAD_PROGRAM, SIGNATURE_WORKER]) await bundlePrograms(target, [program], THREAD_BUNDLE);
-}
-
 /** Makes the prebuild if it is wanted and missing. Never rejects: without the development packages or write permission, or with an error
  *  in a source, the sources run directly and report the error best. */
 export async function providePrebuild(place = prebuildDirectory()): Promise<void> {
-  if (place === undefined || IS_PACKAGE || existsSync(place)) return;
+  if (place === undefined || existsSync(place)) return;
   await makePrebuild(place, () => prebuildDirectory() === place).catch(() => undefined);
 }
 
@@ -61,7 +51,7 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
   const beside = mkdtempSync(`${place}-`);
   try {
     const bundle = (programs: readonly PrebuiltProgram[], kind: BundleKind) =>
-      bundlePrograms({ root: PROJECT_ROOT, directory: beside, isPackage: false }, programs, kind);
+      bundlePrograms({ root: PROJECT_ROOT, directory: beside }, programs, kind);
     const others = PREBUILT_PROGRAMS.filter((program) => !WITH_OWN_BUNDLE.includes(program));
     const ofCommands = [await bundle(others, {}), await bundle(TESTNET_PROGRAMS, TESTNET_BUNDLE)];
     const ofNodes = [

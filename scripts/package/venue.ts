@@ -12,7 +12,7 @@ import { DEADLINE_MS, type Project } from "./project.ts";
 
 export interface Venue {
   /** Options of `createClient`, with funded accounts. */
-  readonly buyers: Readonly<Record<"onNode" | "inChromium", object>>;
+  readonly buyers: Readonly<Record<"onNode" | "inChromium" | "withFullPackage", object>>;
   /** The names that `sealstone` exports. */
   readonly exports: readonly string[];
 }
@@ -41,9 +41,9 @@ const metrics = await (await fetch(url + "/metrics")).text();
 for (const name of ${JSON.stringify(THREAD_NAMES)}) assert.ok(metrics.includes('thread="' + name + '"'), "a thread runs " + name);
 
 await client.markets.open({ symbol: "ETH/USD", tick: "0.01", lot: "0.001" });
-await client.markets.sell({ market: "ETH/USD", size: "2", price: "100", mode: "postOnly" });
+await client.markets.sell({ market: "ETH/USD", size: "3", price: "100", mode: "postOnly" });
 const buyer = (index) => ({ url, chainId, account: Buffer.from(accounts[index].seed).toString("hex") });
-process.send({ buyers: { onNode: buyer(2), inChromium: buyer(3) }, exports: Object.keys(sdk) });
+process.send({ buyers: { onNode: buyer(2), inChromium: buyer(3), withFullPackage: buyer(1) }, exports: Object.keys(sdk) });
 await once(process, "disconnect");
 `;
 

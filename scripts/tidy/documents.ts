@@ -4,7 +4,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import ts from "typescript";
-import { isShipped } from "../package/links.ts";
+import { isPromisedLink, isShipped } from "../package/links.ts";
 import { type Finding, folderOf, type MarkdownFile, type Project, rulePathOf, type SourceFile, walk } from "./project.ts";
 
 const SPECIFICATION = "SPEC.md";
@@ -49,7 +49,8 @@ function brokenLink(project: Project, from: string, target: string): string | un
   const resolved = path === "" ? from : posix.join(posix.dirname(from), path);
   if (resolved.startsWith("..")) return "leads out of the project";
   if (!existsSync(join(project.root, resolved))) return "leads nowhere";
-  if (isOutsideOfPackage(project, { from, to: resolved })) return "leads to a file that the package lacks: name it without a link";
+  if (isOutsideOfPackage(project, { from, to: resolved }))
+    return "leads to a file that the package lacks: name it without a link, or add it to `files`";
   const document = project.documents.find((each) => each.path === resolved);
   return document === undefined || anchor === undefined || hasAnchor(document, anchor) ? undefined : "names no heading there";
 }
@@ -58,7 +59,7 @@ function brokenLink(project: Project, from: string, target: string): string | un
 function isOutsideOfPackage({ root }: Project, { from, to }: { readonly from: string; readonly to: string }): boolean {
   const manifest = join(root, "package.json");
   const { files } = (existsSync(manifest) ? JSON.parse(readFileSync(manifest, "utf8")) : {}) as { readonly files?: readonly string[] };
-  if (files === undefined || !isShipped(from, files)) return false;
+  if (files === undefined || !isShipped(from, files) || !isPromisedLink({ from, to })) return false;
   return !(statSync(join(root, to)).isDirectory() ? ["index.ts", "index.md"].map((name) => posix.join(to, name)) : [to]).some((path) =>
     isShipped(path, files),
   );
