@@ -26,12 +26,12 @@ export const COMMANDS: readonly ListedCommand[] = [
     {
       name: "network",
       summary: "create the keys, genesis and configurations of a new network",
-      load: async () => ({ add: (await import("./network.ts")).addNetwork }),
+      load: loadNetwork,
     },
     {
       name: "upgrade",
       summary: "activate or replace modules on a running chain",
-      load: async () => ({ add: (await import("./upgrade.ts")).addUpgrade }),
+      load: loadUpgrade,
     },
     {
       name: "why",
@@ -48,7 +48,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     {
       name: "init",
       summary: "create a project with an application of your own, or with a venue",
-      load: async () => ({ add: (await import("./init.ts")).addInit }),
+      load: loadInit,
     },
     { name: "account", summary: ABOUT_ACCOUNT, load: loadAccount },
     { name: "pay", alias: "tx", summary: "pay an account", load: loadPay },
@@ -109,6 +109,32 @@ function ofModule(name: string): ListedCommand["load"] {
     if (tableWith === undefined) return part.commands;
     return { ...part.commands, table: { ...table, ...tableWith((await import("../modules/index.ts")).MODULES) } };
   };
+}
+
+async function loadNetwork(): Promise<ModuleCommands> {
+  const [{ addNetwork }, { addOperatorCommands }] = await Promise.all([
+    import("./network.ts"),
+    import("../exchange/cli/operators/commands.ts"),
+  ]);
+  return {
+    add(program, ending) {
+      const network = addNetwork(program, async (...given) => (await import("../exchange/cli/network_venue.ts")).foundVenue(...given));
+      addOperatorCommands(network, ending);
+    },
+  };
+}
+
+async function loadUpgrade(): Promise<ModuleCommands> {
+  const { addUpgrade } = await import("./upgrade.ts");
+  return {
+    add: (program, ending) =>
+      addUpgrade(program, ending, async (options) => (await import("../exchange/cli/venue_plan/index.ts")).planVenue(options)),
+  };
+}
+
+async function loadInit(): Promise<ModuleCommands> {
+  const { addInit } = await import("./init.ts");
+  return { add: (program) => addInit(program, async (name) => (await import("../exchange/cli/init_venue.ts")).venueProject(name)) };
 }
 
 async function loadAccount(): Promise<ModuleCommands> {

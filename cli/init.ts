@@ -42,7 +42,8 @@ const TSCONFIG = {
   },
 };
 
-export function addInit(program: Command): void {
+/** `venueProject` makes the project of `--venue`, for a chain of that name. */
+export function addInit(program: Command, venueProject: (name: string) => Promise<Project>): void {
   program
     .command("init [directory]")
     .description("create a project with an application of your own, or with a venue")
@@ -57,11 +58,7 @@ export function addInit(program: Command): void {
     )
     .action(async (directory: string | undefined, { json, bots, rollup, venue, builder, replica }: InitChoice) => {
       const path = directory ?? ".";
-      const ofVenue =
-        venue &&
-        (await (
-          await import("../exchange/cli/init_venue.ts")
-        ).venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
+      const ofVenue = venue && (await venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
       const chosen = ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? (builder && BUILDER) ?? (replica && REPLICA);
       const result = initProject(path, chosen ?? APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;

@@ -4,12 +4,10 @@ import { type Command, Option } from "commander";
 import { FINALITY_OPTION } from "../command/finality_option.ts";
 import { withOptions } from "../command/options.ts";
 import { REVISION_OPTION } from "../command/revision_option.ts";
-import type { Ending } from "../command/sdk/commands.ts";
-import { addOperatorCommands } from "../exchange/cli/operators/commands.ts";
 import { ENGINE_NAMES, TARGET_OPTIONS } from "../testnet/export/options.ts";
-import type { InitOptions } from "./network_init.ts";
+import type { FoundVenue, InitOptions } from "./network_init.ts";
 
-export function addNetwork(program: Command, ending: Ending): void {
+export function addNetwork(program: Command, foundVenue: FoundVenue): Command {
   const network = program.command("network").description("create the keys, genesis and configurations of a new network");
   const init = network
     .command("init")
@@ -33,6 +31,8 @@ export function addNetwork(program: Command, ending: Ending): void {
     )
     .option("--application <FILE>", "the code of your own application, which the chain runs from its first block")
     .addOption(new Option("--deploy <ENGINE>", "also write the files of systemd, Docker Compose or Kubernetes").choices(ENGINE_NAMES))
-    .action(async (directory: string, options: InitOptions) => (await import("./network_init.ts")).runNetworkInit(directory, options));
-  addOperatorCommands(network, ending);
+    .action(async (directory: string, options: InitOptions) =>
+      (await import("./network_init.ts")).runNetworkInit(directory, options, foundVenue),
+    );
+  return network;
 }

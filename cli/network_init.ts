@@ -10,15 +10,12 @@ import { revisionChoiceOf } from "../command/revision_option.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { type FoundedVenue, foundingModulesOf, foundVenue } from "../exchange/cli/network_venue.ts";
-import { requireRevision, venueGenesisOf } from "../exchange/venue_file/genesis.ts";
-import type { Venue } from "../exchange/venue_file/venue.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
 import { type GenesisTemplate, readTemplate, templateSchemaFor } from "../node/config/genesis_template.ts";
 import type { PlannableEntry } from "../node/config/named_modules.ts";
 import { withLatestVersions } from "../node/config/template_modules.ts";
 import { createGenesis } from "../node/operator/new_genesis.ts";
-import { writeDeployment } from "../testnet/export/deployment.ts";
+import { type NewNetwork, writeDeployment } from "../testnet/export/deployment.ts";
 import {
   APPLICATION_NOT_COPIED,
   type EngineName,
@@ -27,13 +24,15 @@ import {
   targetOf,
   VALIDATORS_DEFAULT,
 } from "../testnet/export/options.ts";
+import { assert } from "../types/assert.ts";
 import { toHex } from "../types/bytes.ts";
-import type { AccountId } from "../types/ids.ts";
+import type { AccountId, ChainId } from "../types/ids.ts";
 import { markets as marketsApi } from "../types/markets/declaration.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
 import { isModuleAccountId } from "../types/modules/table_layout.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
-import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
+import { foundingModulesOf } from "./founding_modules.ts";
+import { describeNetwork, type NetworkSummary, type NewAccount, type VenueSummary } from "./network_text.ts";
 import { roundTripMsOf } from "./network_timing.ts";
 
 export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port" | "full-hosts"> {
@@ -51,6 +50,22 @@ export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET
   readonly isPrivate?: boolean;
 }
 
+/** Reads the file of `--venue`, and makes the keys of its accounts. `hosts` override the file's. Writes nothing. Throws CommandFailure. */
+export type FoundVenue = (file: string, chain: KnownRules & { readonly hosts: readonly string[] | undefined }) => Promise<FoundedVenue>;
+
+export interface FoundedVenue {
+  readonly name: string;
+  readonly validators: number;
+  /** Empty if the file names none. */
+  readonly hosts: readonly string[];
+  genesisOf(validators: readonly AccountId[]): Omit<GenesisTemplate, "application">;
+  /** Relative to the network's directory. */
+  readonly files: readonly { readonly path: string; readonly text: string }[];
+  /** Its programs and its site, for the files of the hosts. */
+  readonly deployed: Pick<NewNetwork, "programsOf" | "ownHosts" | "peers" | "origins">;
+  summaryOf(chainId: ChainId): VenueSummary;
+}
+
 /** The modules of this release, and the revision if one was chosen. */
 interface KnownRules {
   readonly modules: readonly PlannableEntry[];
@@ -61,13 +76,14 @@ const FUNDED_UNITS = 1_000_000n;
 /** An asset with 38 decimals has no space for a million units. */
 const FUNDED_AMOUNT_MAX = 10n ** 36n;
 
-export async function runNetworkInit(directory: string, options: InitOptions): Promise<void> {
-  const network = await initNetwork(directory, options);
+export async function runNetworkInit(directory: string, options: InitOptions, foundVenue: FoundVenue): Promise<void> {
+  const network = await initNetwork(directory, options, foundVenue);
   printResult(network, { json: options.json, text: describeNetwork(network, { ...options, directory }), pipe: "text" });
 }
 
-/** Throws CommandFailure. */
-export async function initNetwork(directory: string, options: InitOptions): Promise<NetworkSummary> {
+/** `options.venue` needs `foundVenue`. Throws CommandFailure. */
+export async function initNetwork(directory: string, options: InitOptions, foundVenue?: FoundVenue): Promise<NetworkSummary> {
+  assert(options.venue === undefined || foundVenue !== undefined, "a venue file comes with its reader");
   const { application: applicationFile } = options;
   if (options.deploy !== undefined && applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
   const roundTripMs = roundTripMsOf(options.roundTrip);
@@ -75,9 +91,9 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
   const modules = await foundingModulesOf(chosen.revision, applicationFile);
   const known = { modules, revision: chosen.revision };
   const hosts = options.hosts?.split(",").filter((host) => !isLoopback(host.trim()));
-  const founded = options.venue === undefined ? undefined : await foundVenue(options.venue, { ...known, hosts });
-  const target = founded === undefined ? readTarget(directory, options) : venueTarget(directory, founded.venue, options);
-  const { name = founded?.venue.name ?? "sealstone" } = options;
+  const founded = options.venue === undefined ? undefined : await foundVenue?.(options.venue, { ...known, hosts });
+  const target = founded === undefined ? readTarget(directory, options) : venueTarget(directory, founded, options);
+  const { name = founded?.name ?? "sealstone" } = options;
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
   const chain = founded === undefined ? await fromTemplate(options.template, known) : fromVenue(founded, known);
@@ -95,7 +111,6 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     isPrivate: options.isPrivate,
     accountFiles: chain.files,
     ...founded?.deployed,
-    origins: founded?.venue.site.url === undefined ? undefined : [founded.venue.site.url],
   });
   const { genesis } = written;
   const fullNodes = [...written.fullNodes, ...written.programNodes];
@@ -141,13 +156,12 @@ async function fromTemplate(file: string | undefined, known: KnownRules): Promis
   };
 }
 
-function fromVenue({ venue, files }: FoundedVenue, { modules, revision }: KnownRules): NewChain {
-  requireRevision(venue, revision);
+function fromVenue({ genesisOf, files }: FoundedVenue, { modules, revision }: KnownRules): NewChain {
   const accountOf = ({ ed25519PublicKey }: ValidatorJson): AccountId => ed25519PublicKey as AccountId;
   return {
     templateOf: (validators) => ({
       application: "ledger",
-      ...withLatestVersions(venueGenesisOf(venue, validators.map(accountOf)), modules, revision),
+      ...withLatestVersions(genesisOf(validators.map(accountOf)), modules, revision),
     }),
     files,
     summary: { account: null, issuer: null },
@@ -155,7 +169,7 @@ function fromVenue({ venue, files }: FoundedVenue, { modules, revision }: KnownR
 }
 
 /** Kubernetes places validators itself, so it ignores the file's hosts. */
-function venueTarget(directory: string, venue: Venue, options: InitOptions): Target {
+function venueTarget(directory: string, venue: FoundedVenue, options: InitOptions): Target {
   const hasHosts = options.hosts === undefined && options.deploy !== "k8s" && venue.hosts.length > 0;
   try {
     return readTarget(directory, { validators: `${venue.validators}`, ...(hasHosts && { hosts: venue.hosts.join(",") }), ...options });

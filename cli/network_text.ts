@@ -5,7 +5,6 @@ import { quoted } from "../chaos/modules/choice_options.ts";
 import { isLoopback } from "../command/hosts.ts";
 import { manualPath } from "../command/paths.ts";
 import { formatTable } from "../command/result.ts";
-import { ISSUER } from "../exchange/venue_file/core_schema.ts";
 import { startHint } from "../testnet/export/deployment.ts";
 import type { EngineName } from "../testnet/export/options.ts";
 import { nameOfValidator } from "../testnet/export/parts.ts";
@@ -158,7 +157,7 @@ function useSteps(network: NetworkSummary, { directory }: Given): readonly strin
   const where = isLocal(network) ? "" : ` on ${host}, whose RPC is reachable only from there`;
   const check = withCommands(`Check the chain${where}:`, [`why ${node}`]);
   if (network.application === "null") return [check];
-  const offline = network.venue?.accounts.some(({ name }) => name === ISSUER) ? " Keep the issuer's key offline." : "";
+  const offline = network.venue?.accounts.some(({ name }) => name === "issuer") ? " Keep the issuer's key offline." : "";
   if (network.venue !== undefined)
     return [
       check,

@@ -8,7 +8,6 @@ import type { Ending, ModuleCommands } from "../command/sdk/commands.ts";
 import { type NodeChoice, nodeOption } from "../command/sdk/node_option.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { fromOption, readSigner } from "../command/sdk/testnet_account.ts";
-import type { VenuePlanOptions } from "../exchange/cli/venue_plan/index.ts";
 import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../modules/index.ts";
 import { type PlannableModule, plannableOf } from "../node/config/named_modules.ts";
@@ -35,9 +34,21 @@ interface SubmitOptions extends NodeChoice, PlanOptions {
   readonly force?: boolean;
 }
 
+export interface VenuePlanOptions extends NodeChoice, JsonChoice {
+  readonly venue: string;
+  readonly network?: string;
+  readonly height?: string;
+  readonly out?: string;
+  readonly writeFiles?: boolean;
+  readonly application?: string;
+}
+
+/** Does `upgrade plan --venue`. */
+type PlanVenue = (options: VenuePlanOptions) => Promise<void>;
+
 const APPLICATION = ["--application <file>", "your own application, if a plan file names it"] as const;
 
-export function addUpgrade(program: Command, ending: Ending): void {
+export function addUpgrade(program: Command, ending: Ending, planVenue: PlanVenue): void {
   const upgrade = program
     .command("upgrade")
     .description("Activate or replace modules on a running chain, by a plan that a quorum of validators signs.");
@@ -56,7 +67,7 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .option("--write-files", "with --venue: update the files of the reporters and the maker in that directory")
     .option(...APPLICATION)
     .addOption(nodeOption())
-    .action(runPlan);
+    .action((names, options) => runPlan(names, options, planVenue));
   upgrade
     .command("sign")
     .description("check a plan and sign it with a validator's key; needs no node")
@@ -96,12 +107,13 @@ export function addUpgrade(program: Command, ending: Ending): void {
 async function runPlan(
   names: readonly string[],
   options: NodeChoice & Partial<VenuePlanOptions> & { readonly latest?: boolean },
+  planVenue: PlanVenue,
 ): Promise<void> {
   const { venue, height, out } = options;
   if (venue !== undefined) {
     if (options.latest === true) throw usageFailure("give --latest or --venue, not both");
     if (names.length > 0) throw usageFailure("name modules or give --venue, not both");
-    return orFail((await import("../exchange/cli/venue_plan/index.ts")).planVenue({ ...options, venue }));
+    return orFail(planVenue({ ...options, venue }));
   }
   if (options.network !== undefined || options.writeFiles === true) throw usageFailure("--network and --write-files go with --venue");
   if (options.latest === true)

@@ -2,9 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRouteCaller } from "../client/route_caller.ts";
-import { clientOf, succeeded } from "../command/sdk/client.ts";
 import { answered, baseUrlOf, type NodeChoice, rpcOf } from "../command/sdk/node_option.ts";
-import { oracles } from "../exchange/modules/oracles/api.ts";
+import { LISTED_MODULES } from "../modules/list.ts";
 import type { PlanNames } from "../node/config/plan_names.ts";
 import { type SignedPlan, signedPlanCodec } from "../types/modules/upgrade_plan.ts";
 import { type ModulesResponse, planCheckRoute } from "../types/rpc/module_routes.ts";
@@ -50,12 +49,13 @@ export function findObstacle({ result, advice, trial }: PlanCheck): string | und
 /** Throws CommandFailure. */
 export async function fetchPlanNames(choice: NodeChoice, { modules }: Pick<ModulesResponse, "modules">): Promise<PlanNames> {
   const { feeAsset, assets, markets } = answered(await rpcOf(choice).catalog(), choice);
-  const hasFeeds = modules.some(({ id, name }) => id === oracles.id && name === oracles.name);
-  const listed = hasFeeds ? succeeded(await clientOf({ node: choice.node }).use(oracles).oracles.feeds({})).value?.feeds : [];
+  const active = LISTED_MODULES.filter(({ api }) => modules.some(({ id, name }) => id === api.id && name === api.name));
+  const parts = await Promise.all(active.map(({ commands }) => commands?.()));
+  const fetchFeeds = parts.find((part) => part?.commands.planFeeds !== undefined)?.commands.planFeeds;
   return {
     feeAsset,
     assets: assets.flatMap(({ asset, symbol, decimals, isNamed }) => (isNamed ? { asset, symbol, decimals } : [])),
     markets: markets.flatMap(({ market, symbol, series }) => (series === undefined && !symbol.includes(" ") ? { market, symbol } : [])),
-    feeds: listed?.map(({ feed, symbol, decimals }) => ({ feed, symbol, decimals })),
+    feeds: fetchFeeds === undefined ? [] : await fetchFeeds(choice),
   };
 }

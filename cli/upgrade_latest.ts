@@ -3,7 +3,6 @@
 import { usageFailure } from "../command/failure.ts";
 import { type JsonChoice, printResult } from "../command/result.ts";
 import type { NodeChoice } from "../command/sdk/node_option.ts";
-import { versionOf } from "../exchange/command/sdk/venue_changes.ts";
 import { encodeModules } from "../node/config/named_modules.ts";
 import { NO_NAMES } from "../node/config/plan_names.ts";
 import { baseVersionOf } from "../types/modules/base_version.ts";
@@ -33,7 +32,9 @@ export async function planLatest(names: readonly string[], chain: Chain, options
   const { json, out } = options;
   const all = raisesOf(list, modules);
   for (const name of names) {
-    if (versionOf(chain, findModule(name, modules).api) === 0 && !all.some((raise) => raise.name === name))
+    const { id } = findModule(name, modules).api;
+    const isActive = [...list.modules, ...list.configured].some((each) => each.id === id && each.version > 0);
+    if (!isActive && !all.some((raise) => raise.name === name))
       throw usageFailure(`${name} is not active on this chain; leave out --latest to activate it`);
   }
   const raises = all.filter(({ name }) => names.length === 0 || names.includes(name));

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import type { PlanDefaults } from "../../node/config/plan_defaults.ts";
+import type { PlanNames } from "../../node/config/plan_names.ts";
 import type { PlanForm } from "../../node/config/plan_values.ts";
 import type { ListedEntry, NodeModuleEntry } from "../../node/modules/entry.ts";
 import type { NodeChoice } from "./node_option.ts";
@@ -55,6 +56,8 @@ export interface ModuleCommands {
   readonly planForm?: PlanForm | undefined;
   /** The "parameters" that `upgrade plan` writes. Null stands for a value that the operators must fill in. */
   readonly planDraft?: ((choice: NodeChoice) => Promise<unknown>) | undefined;
+  /** For the module that has price feeds: all that a plan can name. Undefined if they are not known. Throws CommandFailure. */
+  readonly planFeeds?: ((choice: NodeChoice) => Promise<PlanNames["feeds"]>) | undefined;
   /** Values for the parameters that the draft would leave null. */
   readonly planDefaults?: PlanDefaults | undefined;
 }

@@ -3,33 +3,20 @@
 import { randomBytes } from "node:crypto";
 import { realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import type { VenueSummary } from "../../cli/network_text.ts";
+import type { FoundedVenue } from "../../cli/network_init.ts";
 import { usageFailure } from "../../command/failure.ts";
 import { warn } from "../../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
-import { MODULES } from "../../modules/index.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
-import { withApplication } from "../../node/modules/application_file.ts";
-import type { NewNetwork } from "../../testnet/export/deployment.ts";
 import type { NetworkProgram } from "../../testnet/export/parts.ts";
 import { toHex } from "../../types/bytes.ts";
 import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
-import { REVISION_MODULES } from "../../types/modules/revision.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
 import { ACCOUNT_NAMES_FILE, accountNamesText } from "../venue_file/account_names.ts";
+import { requireRevision, venueGenesisOf } from "../venue_file/genesis.ts";
 import { VENUE_FILE } from "../venue_file/program_settings.ts";
 import { readVenue, type VenueOptions } from "../venue_file/read.ts";
-import type { Venue, VenueProgram } from "../venue_file/venue.ts";
-
-export interface FoundedVenue {
-  readonly venue: Venue;
-  /** Relative to the network's directory. */
-  readonly files: readonly { readonly path: string; readonly text: string }[];
-  /** Its programs, for the files of `--deploy`. */
-  readonly deployed: Pick<NewNetwork, "programsOf" | "ownHosts" | "peers">;
-  summaryOf(chainId: ChainId): VenueSummary;
-}
+import type { VenueProgram } from "../venue_file/venue.ts";
 
 /** Writes nothing. Throws CommandFailure. */
 export async function foundVenue(file: string, chain: Pick<VenueOptions, "modules" | "revision" | "hosts">): Promise<FoundedVenue> {
@@ -41,6 +28,7 @@ export async function foundVenue(file: string, chain: Pick<VenueOptions, "module
     return toHex<AccountId>(ed25519PublicKeyOf(seed));
   }
   const venue = await readVenue(file, { ...chain, accountOf, warn });
+  requireRevision(venue, chain.revision);
   const files = [{ path: ACCOUNT_NAMES_FILE, text: accountNamesText(venue) }];
   const accounts = venue.accounts.map(({ name, id, seedFile }) => {
     const seed = seeds.get(name);
@@ -54,9 +42,13 @@ export async function foundVenue(file: string, chain: Pick<VenueOptions, "module
   // A program whose account has an id in the file is run by the owner of that key.
   const supervised = programs.filter(({ account, isKeyless }) => isKeyless === true || seeds.has(account));
   return {
-    venue,
+    name: venue.name,
+    validators: venue.validators,
+    hosts: venue.hosts,
+    genesisOf: (validators) => venueGenesisOf(venue, validators),
     files,
     deployed: {
+      origins: venue.site.url === undefined ? undefined : [venue.site.url],
       programsOf: (chainId) => supervised.map((program) => networkProgramOf(program, chainId)),
       ownHosts: new Map(
         programs.flatMap(({ account, host, beside }) => (host === undefined || beside !== undefined ? [] : [[account, host]])),
@@ -78,12 +70,6 @@ export async function foundVenue(file: string, chain: Pick<VenueOptions, "module
       steps: venue.modules.flatMap(({ steps = [] }) => steps),
     }),
   };
-}
-
-/** The module list of a new chain. A file that gives parameters to the module `revision` gives them to the chosen one. */
-export async function foundingModulesOf(revision: number | undefined, applicationFile: string | undefined) {
-  const later: readonly unknown[] = REVISION_MODULES.slice(revision || LATEST_REVISION);
-  return (await withApplication(MODULES, applicationFile)).filter(({ api }) => !later.includes(api));
 }
 
 /** VF31: the texts in a new folder of a program, by their names. `file` and `text` are the venue file's. Throws CommandFailure. */

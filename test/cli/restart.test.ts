@@ -7,7 +7,6 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { initNetwork } from "../../cli/network_init.ts";
 import { accountFromSeed, bridges, createGateway, oracles, renewCheckpoint } from "../../client/index.ts";
 import { keepTrust, readCheckpoint } from "../../client/modules/checkpoints.ts";
 import { checkIsAccount } from "../../client/rekey/deposits.ts";
@@ -18,6 +17,7 @@ import { firstCheckpointOf, isOwnNode } from "../../command/sdk/first_checkpoint
 import { storeCheckpoint, withLastingTrust, withStoredCheckpoint } from "../../command/sdk/restart.ts";
 import { DEV_GENESIS_TIME_MS } from "../../command/testnet_registry.ts";
 import { createSocketLink } from "../../exchange/modules/channels/client/socket_link.ts";
+import { initNetwork } from "../../exchange/test/cli/init_network.ts";
 import { MODULES } from "../../modules/index.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { toHex } from "../../types/bytes.ts";

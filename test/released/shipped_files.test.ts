@@ -5,8 +5,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { readScenarioFile } from "../../chaos/scenario/read_file.ts";
-import { initNetwork } from "../../cli/network_init.ts";
 import { commandLineOf } from "../../command/runtimes.ts";
+import { initNetwork } from "../../exchange/test/cli/init_network.ts";
 import { PREVIOUS_RELEASE } from "../../scripts/previous_release.ts";
 import { checkOut, skipWithout, temporaryDirectory } from "./releases.ts";
 

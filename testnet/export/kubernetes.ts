@@ -2,7 +2,6 @@
 
 import { isMap, parseAllDocuments, stringify } from "yaml";
 import { usageFailure } from "../../command/failure.ts";
-import type { VenueProgram } from "../../exchange/venue_file/venue.ts";
 import { imageCommentOf, imageOf } from "./image.ts";
 import { closedObjects, LABEL, privatePolicy, RPC_LABELS } from "./network_policy.ts";
 import {
@@ -10,6 +9,7 @@ import {
   type Engine,
   isArchive,
   isClosed,
+  type MergeFile,
   type NetworkParts,
   nameOfValidator,
   nodesOf,
@@ -71,7 +71,7 @@ export const kubernetesFiles: Engine = (parts) => [
 /** A program's manifest with these files in its Secret. All else stays, and so does a manifest without that Secret. Throws CommandFailure. */
 export function withSecrets(
   manifest: string,
-  { name, files, merge }: Pick<PlacedProgram, "name" | "files"> & Pick<VenueProgram, "merge">,
+  { name, files, merge }: Pick<PlacedProgram, "name" | "files"> & { readonly merge?: MergeFile },
 ): string {
   const { documents, data } = parseManifest(manifest, { name });
   if (!isMap(data)) return manifest;

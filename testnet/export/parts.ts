@@ -54,6 +54,9 @@ export interface NetworkProgram {
   argumentsOf(place: { readonly folder: string; readonly url: string; readonly listenHost: string }): readonly string[];
 }
 
+/** Returns the new text of a file that its operator may have edited. */
+export type MergeFile = (file: Readonly<Record<"name" | "present" | "wanted", string>>) => string;
+
 export interface PlacedProgram extends NetworkProgram {
   /** Texts by their names. All are secret, since a source's address or header may hold an API key. */
   readonly files: Readonly<Record<string, string>>;

@@ -1,5 +1,6 @@
 /** VF8: assembles a genesis from a venue file and the operators' public files. It makes no key, and the result depends on no clock. */
 
+import { foundingModulesOf } from "../../../cli/founding_modules.ts";
 import { usageFailure } from "../../../command/failure.ts";
 import { finalityChoiceOf } from "../../../command/finality_option.ts";
 import { isHost, isLoopback } from "../../../command/hosts.ts";
@@ -17,7 +18,6 @@ import { requireRevision, venueGenesisOf } from "../../venue_file/genesis.ts";
 import { type Operator, readOperators, rolesOf } from "../../venue_file/operator_file.ts";
 import { readVenue, type VenueOptions } from "../../venue_file/read.ts";
 import type { Venue, VenueProgram } from "../../venue_file/venue.ts";
-import { foundingModulesOf } from "../network_venue.ts";
 
 export interface FoundingOptions {
   readonly venue: string;

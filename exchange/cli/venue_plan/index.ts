@@ -3,12 +3,13 @@
 
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
+import type { VenuePlanOptions } from "../../../cli/upgrade.ts";
 import { checkPlan, findObstacle } from "../../../cli/upgrade_check.ts";
 import { HEIGHT_DEFAULT, heightOf } from "../../../cli/upgrade_draft.ts";
 import { planFileText, writeNewFile } from "../../../cli/upgrade_files.ts";
 import { trialText } from "../../../cli/upgrade_text.ts";
 import { usageFailure } from "../../../command/failure.ts";
-import { type JsonChoice, printResult } from "../../../command/result.ts";
+import { printResult } from "../../../command/result.ts";
 import type { ModuleCommands } from "../../../command/sdk/commands.ts";
 import { type NodeChoice, nameOf } from "../../../command/sdk/node_option.ts";
 import { MODULES } from "../../../modules/index.ts";
@@ -31,15 +32,6 @@ import { operationsOf, unaskedOf } from "./operations.ts";
 import { outdatedFilesOf, replaceFile } from "./program_files.ts";
 import { reportText, type VenueReport } from "./report.ts";
 import { type GovernedChain, readChain, readVenueOf } from "./running_chain.ts";
-
-export interface VenuePlanOptions extends NodeChoice, JsonChoice {
-  readonly venue: string;
-  readonly network?: string;
-  readonly height?: string;
-  readonly out?: string;
-  readonly writeFiles?: boolean;
-  readonly application?: string;
-}
 
 interface Parts {
   readonly options: VenuePlanOptions;

@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { describeNetwork } from "../../../cli/network_text.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { revisionOf } from "../../../crypto/planned_revision.ts";
@@ -19,6 +18,7 @@ import { joinNetwork } from "../../cli/operators/join.ts";
 import { makeKeys } from "../../cli/operators/keys.ts";
 import { outdatedFilesOf } from "../../cli/venue_plan/program_files.ts";
 import { addSection, contractRolesOf, readOpenVenue } from "../../modules/custody/commands/deploy_files.ts";
+import { initNetwork } from "./init_network.ts";
 
 t.setTimeout(240_000);
 

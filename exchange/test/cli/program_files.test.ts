@@ -5,7 +5,6 @@ import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { parseAllDocuments } from "yaml";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { writeGenesis } from "../../../node/config/genesis_file.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
 import { withSecrets } from "../../../testnet/export/kubernetes.ts";
@@ -18,6 +17,7 @@ import { withOwnSettings } from "../../modules/oracles/commands/own_settings.ts"
 import { readReporterFiles } from "../../modules/oracles/commands/reporter_files.ts";
 import { readAccountNames } from "../../venue_file/account_names.ts";
 import { copySettings } from "./copied_settings.ts";
+import { initNetwork } from "./init_network.ts";
 
 t.setTimeout(240_000);
 

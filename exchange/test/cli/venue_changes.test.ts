@@ -6,7 +6,6 @@ import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { createClient, oracles, testnetAccount } from "../../../client/index.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { readYaml } from "../../../node/config/yaml_text.ts";
@@ -16,6 +15,7 @@ import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { reportText } from "../../cli/venue_plan/report.ts";
 import { readAccountNames } from "../../venue_file/account_names.ts";
 import { LATER_CHANGES } from "../../venue_file/later_changes.ts";
+import { initNetwork } from "./init_network.ts";
 import { CHANGES, FIRST } from "./venue_changes_file.ts";
 
 t.setTimeout(900_000);

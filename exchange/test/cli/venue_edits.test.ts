@@ -8,7 +8,6 @@ import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { stringify } from "yaml";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { createClient, testnetAccount } from "../../../client/index.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
@@ -23,6 +22,7 @@ import { readReporterFiles } from "../../modules/oracles/commands/reporter_files
 import { readState } from "../../modules/venue/client/views.ts";
 import { decodeKeys } from "../../types/venue/announcement.ts";
 import { readAccountNames } from "../../venue_file/account_names.ts";
+import { initNetwork } from "./init_network.ts";
 
 t.setTimeout(900_000);
 

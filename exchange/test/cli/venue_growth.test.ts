@@ -5,13 +5,13 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
 import { addToJson, jsonOf, startLocal, until } from "../../../test/support/local_nodes.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { venueOf } from "../venue_file/support.ts";
 import { copySettings } from "./copied_settings.ts";
+import { initNetwork } from "./init_network.ts";
 
 t.setTimeout(480_000);
 

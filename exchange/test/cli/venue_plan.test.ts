@@ -5,7 +5,6 @@ import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
@@ -14,6 +13,7 @@ import { addToJson, jsonOf, startLocal, until } from "../../../test/support/loca
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { reportText } from "../../cli/venue_plan/report.ts";
+import { initNetwork } from "./init_network.ts";
 
 t.setTimeout(480_000);
 

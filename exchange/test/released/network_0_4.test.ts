@@ -2,13 +2,13 @@
 
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { unpack } from "../../../test/released/archive.ts";
 import { moveToFreePorts } from "../../../test/released/released_network.ts";
 import { skipWithoutShared, temporaryDirectory, unpackShared } from "../../../test/released/releases.ts";
 import { startSignerOf } from "../../../test/released/remote_signer.ts";
 import { blockOfAll, jsonOf, type LocalNode, startLocal } from "../../../test/support/local_nodes.ts";
 import { readSettings } from "../../integrations/hyperliquid/settings.ts";
+import { initNetwork } from "../cli/init_network.ts";
 
 t.setTimeout(900_000);
 

@@ -4,7 +4,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { accountFromSeed } from "../../../client/index.ts";
 import { unpack } from "../../../test/released/archive.ts";
 import { accountsOf, configOf, continueIndex, payAndIndex, startThree } from "../../../test/released/indexed_network.ts";
@@ -12,6 +11,7 @@ import { skipWithoutShared, temporaryDirectory, unpackShared } from "../../../te
 import { startAlone } from "../../../test/released/replayed_nodes.ts";
 import { blockOfAll, jsonOf, type LocalNode } from "../../../test/support/local_nodes.ts";
 import { fromHex } from "../../../types/bytes.ts";
+import { initNetwork } from "../cli/init_network.ts";
 
 t.setTimeout(900_000);
 

@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { initProject } from "../../../cli/init.ts";
-import { initNetwork } from "../../../cli/network_init.ts";
 import { describeNetwork } from "../../../cli/network_text.ts";
 import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { revisionOf } from "../../../crypto/planned_revision.ts";
@@ -19,6 +18,7 @@ import { readReporterFiles } from "../../modules/oracles/commands/reporter_files
 import { readTestnetVenue } from "../../testnet/testnet_venue.ts";
 import { readAccountNames } from "../../venue_file/account_names.ts";
 import { knownModulesOf } from "../../venue_file/file_schema.ts";
+import { initNetwork } from "../cli/init_network.ts";
 import { idOf, ledgerOf, venueOf } from "./support.ts";
 
 t.setTimeout(240_000);

@@ -3,12 +3,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { initNetwork } from "../../../../cli/network_init.ts";
 import { generateSeed } from "../../../../client/index.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { addToJson, startLocal } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
+import { initNetwork } from "../../../test/cli/init_network.ts";
 import { ask } from "../client/contract.ts";
 import { custody } from "../client/index.ts";
 import { auditCustody, createRelayer, createWatcher, createWitness, evmSigner, findTransfers, ownerCalls } from "../commands/entry.ts";

@@ -3,13 +3,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { initNetwork } from "../../../../cli/network_init.ts";
 import { custody, custodyWallet } from "../../../../client/index.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { blocksOf } from "../../../../scripts/docs/blocks.ts";
 import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
+import { initNetwork } from "../../../test/cli/init_network.ts";
 import { createWitness, findTransfers } from "../commands/entry.ts";
 import { payCall } from "../commands/evm/calls.ts";
 import { noticesOf } from "../panel/transfers/notices.ts";

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { initNetwork } from "../../../../cli/network_init.ts";
 import { custody } from "../../../../client/index.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { blocksOf } from "../../../../scripts/docs/blocks.ts";
@@ -11,6 +10,7 @@ import { createFolder } from "../../../../test/applications/folder.ts";
 import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/local_nodes.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { runSealstone } from "../../../../test/support/run_sealstone.ts";
+import { initNetwork } from "../../../test/cli/init_network.ts";
 import { ContractModel, voidSignatureOf } from "../sim/contract.ts";
 
 t.setTimeout(600_000);

@@ -4,7 +4,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { initNetwork } from "../../../../cli/network_init.ts";
 import { custody } from "../../../../client/index.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { openBrowser } from "../../../../scripts/bench/chromium.ts";
@@ -15,6 +14,7 @@ import { addToJson, jsonOf, startLocal, until } from "../../../../test/support/l
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../../test/testnet/example_page.ts";
+import { initNetwork } from "../../../test/cli/init_network.ts";
 import { ContractModel, signatureOf } from "../sim/contract.ts";
 
 t.setTimeout(240_000);

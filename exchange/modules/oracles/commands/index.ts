@@ -1,6 +1,8 @@
 /** The commands of the oracles. */
 
+import { clientOf, succeeded } from "../../../../command/sdk/client.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
+import { oracles } from "../api.ts";
 import { addFeedDecimals } from "./feed_decimals.ts";
 import { addFeedHold } from "./feed_hold.ts";
 import { addFeedRemove } from "./feed_remove.ts";
@@ -12,6 +14,10 @@ import { addReporter } from "./reporter.ts";
 export const commands: ModuleCommands = {
   planForm,
   planDefaults: () => ({ reporters: "", feeds: "" }),
+  async planFeeds({ node }) {
+    const listed = succeeded(await clientOf({ node }).use(oracles).oracles.feeds({})).value?.feeds;
+    return listed?.map(({ feed, symbol, decimals }) => ({ feed, symbol, decimals }));
+  },
   add(program, ending) {
     const feed = program.command("feed").description("list, open and change price feeds, and report prices");
     addFeeds(feed);

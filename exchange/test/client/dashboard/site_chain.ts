@@ -3,7 +3,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Test } from "tap";
-import { initNetwork } from "../../../../cli/network_init.ts";
 import { custody, generateSeed, markets, rekey, rent } from "../../../../client/index.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../../crypto/table_proof.ts";
@@ -16,6 +15,7 @@ import { toHex } from "../../../../types/bytes.ts";
 import { atVersion } from "../../../../types/modules/versions.ts";
 import { custody as custodyApi } from "../../../modules/custody/api.ts";
 import { ContractModel } from "../../../modules/custody/sim/contract.ts";
+import { initNetwork } from "../../cli/init_network.ts";
 
 const DEPLOYMENT = { evmChainId: 1, contract: `0x${"c".repeat(40)}` };
 const WITNESS = `0x${"1".repeat(40)}`;

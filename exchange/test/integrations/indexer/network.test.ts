@@ -4,7 +4,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
-import { initNetwork } from "../../../../cli/network_init.ts";
 import { createLightClient, createRpc, testnetAccount } from "../../../../client/index.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { startTestnet } from "../../../../scripts/entries/testnet.ts";
@@ -13,6 +12,7 @@ import { runSealstone } from "../../../../test/support/run_sealstone.ts";
 import { check } from "../../../integrations/indexer/check.ts";
 import { openSqlite } from "../../../integrations/indexer/database/sqlite.ts";
 import { follow } from "../../../integrations/indexer/follow.ts";
+import { initNetwork } from "../../cli/init_network.ts";
 import { rowsOf } from "./served_chain.ts";
 
 t.setTimeout(600_000);
