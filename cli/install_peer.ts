@@ -6,10 +6,10 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, syml
 import { join } from "node:path";
 import process from "node:process";
 import { CommandFailure, messageOf } from "../command/failure.ts";
+import { findNpm } from "../command/npm.ts";
 import { OWN_RUNTIME } from "../command/paths.ts";
 import { homeOf, isInstalled, isPinned, PEERS_VARIABLE, type Peer, peersFolder, projectOf } from "../command/peers.ts";
 import { END_SIGNALS } from "../command/run.ts";
-import { findNpm } from "../scripts/gate/npm.ts";
 
 const DEADLINE_MS = 30 * 60_000;
 /** These override the settings of npm that would install elsewhere, or leave out native code. */

@@ -2,12 +2,12 @@
  *  modules and the drivers takes seconds, so only a run imports them. */
 
 import process from "node:process";
+import { printList } from "../cli/chaos/list.ts";
+import { CHAOS_USAGE, type ChaosOptions, parseChaosOptions } from "../cli/chaos/options.ts";
 import { EXIT_CODES } from "../command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../command/run.ts";
 import { OWN_RUNTIME } from "../command/runtimes.ts";
 import { requirePlanted } from "../simulator/mutant_variable.ts";
-import { printList } from "./chaos/list.ts";
-import { CHAOS_USAGE, type ChaosOptions, parseChaosOptions } from "./chaos/options.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
@@ -19,9 +19,9 @@ async function main(args: readonly string[]): Promise<number> {
   if (parsed.type === "list") printList(parsed);
   if (!("options" in parsed)) return EXIT_CODES.ok;
   const { options } = parsed;
-  (await import("./chaos/scenario_files.ts")).requireScenarioFiles(options.scenarios);
+  (await import("../cli/chaos/scenario_files.ts")).requireScenarioFiles(options.scenarios);
   if (parsed.type === "check") {
-    (await import("./chaos/check.ts")).checkScenarios(await load(options));
+    (await import("../cli/chaos/check.ts")).checkScenarios(await load(options));
     return EXIT_CODES.ok;
   }
   // Without a prebuild, every thread of every validator would compile the sources at each start.
@@ -43,8 +43,8 @@ async function load(options: ChaosOptions) {
 async function run(options: ChaosOptions, args: readonly string[]): Promise<number> {
   const { enterOwnNamespaces, isInOwnNamespaces, runInOwnNamespaces } = await import("../testnet/kernel/namespaces.ts");
   const isKernel = options.isKernel === true;
-  if (isKernel && !isInOwnNamespaces()) return runInOwnNamespaces("scripts/chaos.ts", args);
-  const { runChaos } = await import("./chaos/command.ts");
+  if (isKernel && !isInOwnNamespaces()) return runInOwnNamespaces("cli/chaos.ts", args);
+  const { runChaos } = await import("../cli/chaos/command.ts");
   const loaded = await load(options);
   const [ending, healing] = [new AbortController(), new AbortController()];
   let healedAtMs = Number.POSITIVE_INFINITY;

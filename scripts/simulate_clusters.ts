@@ -8,6 +8,8 @@ import { findScenario } from "../chaos/scenario/library.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
 import { describeVerdict, OUTCOME_WORDS, withoutViolations } from "../chaos/verdict/describe.ts";
 import { exitCodeOfVerdicts, type Verdict, verdictOf, withViolations } from "../chaos/verdict/verdict.ts";
+import { writeOrFail } from "../cli/simulate/sweep_output.ts";
+import { runSweeps } from "../cli/simulate/sweeps.ts";
 import { CommandFailure, EXIT_CODES } from "../command/failure.ts";
 import { createOutput, type Output } from "../command/output.ts";
 import { MODULES } from "../modules/index.ts";
@@ -16,8 +18,6 @@ import { FAST_CATALOG } from "../simulator/fast_finality/catalog.ts";
 import { parseSimulateOptions, SIMULATE_USAGE, type SimulateOptions } from "../simulator/options.ts";
 import { ScenarioError } from "../simulator/run.ts";
 import { runSearch, runStrategies } from "../simulator/speed/command.ts";
-import { writeOrFail } from "./simulate/sweep_output.ts";
-import { runSweeps } from "./simulate/sweeps.ts";
 
 async function main(args: readonly string[]): Promise<number> {
   const parsed = parseSimulateOptions(args);

@@ -56,7 +56,7 @@ export function linkPackage(folder: string, node: string): string {
   writeFileSync(join(home, "command.js"), command, { mode: 0o755 });
   symlinkSync(join(home, "command.js"), join(commands, "sealstone"));
   writeFileSync(join(tools, "npx"), NPX, { mode: 0o755 });
-  const postgres = `#!/bin/sh\nexec node ${quote(join(PROJECT_ROOT, "scripts", "docs", "postgres.ts"))}\n`;
+  const postgres = `#!/bin/sh\nexec node ${quote(join(PROJECT_ROOT, "exchange/scripts/docs/postgres.ts"))}\n`;
   writeFileSync(join(tools, "temporary-postgres"), postgres, { mode: 0o755 });
   symlinkSync(node, join(tools, "node"));
   return tools;

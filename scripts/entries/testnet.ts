@@ -1,10 +1,10 @@
 /** `sealstone/testnet`: starts real validators on this machine from a program or a test, which can then break them, or runs a
  *  chaos scenario around its clients. */
 
+import type { ScenarioOptions, ScenarioRun } from "../../cli/chaos/scenario_options.ts";
 import { exemptLoopbackFromProxy } from "../../command/proxy.ts";
 import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
-import type { ScenarioOptions, ScenarioRun } from "../chaos/scenario_options.ts";
 
 // A testnet is all on loopback, and Deno reads the variables at the program's first request.
 exemptLoopbackFromProxy();
@@ -15,10 +15,10 @@ export type { Call, History } from "../../chaos/history/history.ts";
 export { linearizable, type Model } from "../../chaos/history/linearizable.ts";
 export { failed } from "../../chaos/history/recorder.ts";
 export type { Check, Verdict } from "../../chaos/verdict/verdict.ts";
+export { ScenarioFailure, type ScenarioOptions, type ScenarioRun } from "../../cli/chaos/scenario_options.ts";
 export type { LiveStatus } from "../../testnet/control/status.ts";
 export type { ActiveFault, Testnet, TestnetAccount, TestnetCluster } from "../../testnet/embedded.ts";
 export type { ClientContext, ScenarioClient, ScenarioCluster } from "../../testnet/scenarios/recorded/suite.ts";
-export { ScenarioFailure, type ScenarioOptions, type ScenarioRun } from "../chaos/scenario_options.ts";
 
 /** The options of `sealstone testnet up`. */
 export interface TestnetOptions extends EmbeddedOptions {
@@ -152,5 +152,5 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
  *  with `ScenarioFailure` if it is violated or inconclusive. However it ends, nothing is left running. */
 export async function runScenario<Input = unknown, Output = unknown>(options: ScenarioOptions<Input, Output>): Promise<ScenarioRun> {
   await requireSupportedPlatform();
-  return (await import("../chaos/run_scenario.ts")).runOwnScenario(options as ScenarioOptions);
+  return (await import("../../cli/chaos/run_scenario.ts")).runOwnScenario(options as ScenarioOptions);
 }

@@ -13,13 +13,13 @@ const SECTION_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   ".": ["cli", "testnet"],
   docs: ["cli", "testnet"],
   "docs/build": ["client", "exchange/client", "exchange/integrations", "examples", "exchange/examples", "replicate"],
-  "docs/chaos": ["chaos", "simulator", "testnet", "scripts/chaos"],
+  "docs/chaos": ["chaos", "simulator", "testnet", "cli/chaos"],
   "docs/operate": ["cli", "node", "p2p", "storage"],
   "docs/venue": ["cli", "exchange/cli", "exchange/venue_file"],
 };
 
 /** The tests of these folders run chaos scenarios through the command, in a child process. */
-const CHAOS_COMMAND_FOLDERS = ["scripts/chaos/", "testnet/scenarios/", "testnet/kernel/"];
+const CHAOS_COMMAND_FOLDERS = ["cli/chaos/", "testnet/scenarios/", "testnet/kernel/"];
 
 /** By the start of a changed path: the folders whose tests reach it without a static import, as a lazy import, a data file or a command. */
 const INDIRECT_FOLDERS: Readonly<Record<string, readonly string[]>> = {
@@ -28,7 +28,8 @@ const INDIRECT_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   "chaos/scenario/": ["chaos/scenario/", ...CHAOS_COMMAND_FOLDERS],
   "chaos/faults/": CHAOS_COMMAND_FOLDERS,
   "chaos/checks/": ["chaos/verdict/", ...CHAOS_COMMAND_FOLDERS],
-  "scripts/chaos": CHAOS_COMMAND_FOLDERS,
+  "cli/chaos/": CHAOS_COMMAND_FOLDERS,
+  "scripts/chaos.ts": CHAOS_COMMAND_FOLDERS,
   "testnet/scenarios/": CHAOS_COMMAND_FOLDERS,
 };
 

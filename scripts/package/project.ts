@@ -5,10 +5,10 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
+import { findNpm } from "../../command/npm.ts";
 import { PEERS_VARIABLE } from "../../command/peers.ts";
 import { findRuntime } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
-import { findNpm } from "../gate/npm.ts";
 
 /** Ends a step that hangs. On a busy machine the installation takes minutes. */
 export const DEADLINE_MS = 900_000;

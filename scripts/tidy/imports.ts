@@ -48,8 +48,8 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   integrations: { values: ["types", "crypto", "client", "command", "node", "command/sdk", "testnet"], typesOnly: [] },
   // It executes blocks, as a node does.
   "integrations/indexer": { values: [...UP_TO_NODE, "client", "command/sdk"], typesOnly: [] },
-  // The large commands are scripts, which the command line lists. The examples use the package's entries.
-  cli: { values: [...UP_TO_TESTNET, "integrations", "integrations/indexer", "scripts"], typesOnly: [] },
+  cli: { values: [...UP_TO_TESTNET, "integrations", "integrations/indexer"], typesOnly: [] },
+  // The examples use the package's entries.
   examples: { values: ["client", "scripts"], typesOnly: [] },
   scripts: { values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "integrations/indexer", "cli", "examples"], typesOnly: [] },
   test: {

@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { createTally } from "../../chaos/modules/tally.ts";
+import { createProgress, describeBar } from "../../cli/simulate/progress.ts";
 import { createOutput } from "../../command/output.ts";
-import { createProgress, describeBar } from "../../scripts/simulate/progress.ts";
 import { exitCodeOfSweeps, Sweep, summaryOf } from "../../simulator/sweep.ts";
 
 const held = { name: "expectedStall", outcome: "held", count: 1, unit: "stalls" };

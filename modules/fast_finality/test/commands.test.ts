@@ -2,11 +2,11 @@
 
 import { dirname, join } from "node:path";
 import t from "tap";
+import { readCases } from "../../../cli/chaos/cases.ts";
+import { parseChaosOptions } from "../../../cli/chaos/options.ts";
 import { finalityOf } from "../../../crypto/planned_finality.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { runCommandLine } from "../../../node/operator/command_line.ts";
-import { readCases } from "../../../scripts/chaos/cases.ts";
-import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { createFolder } from "../../../test/applications/folder.ts";
 import { makeKeys, said } from "../../../test/support/local_nodes.ts";
 import { MODULES } from "../../../test/support/modules.ts";

@@ -1,10 +1,10 @@
 /** The scenario `consistency` on real validators. Its clients run in this process, so a planted bug reaches their SDK. */
 
 import t from "tap";
+import { readCases } from "../../../cli/chaos/cases.ts";
+import { parseChaosOptions } from "../../../cli/chaos/options.ts";
+import { runCase } from "../../../cli/chaos/run_case.ts";
 import { OWN_RUNTIME } from "../../../command/runtimes.ts";
-import { readCases } from "../../../scripts/chaos/cases.ts";
-import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
-import { runCase } from "../../../scripts/chaos/run_case.ts";
 import { modules } from "../../support/simulator.ts";
 
 t.setTimeout(600_000);

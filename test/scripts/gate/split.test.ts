@@ -3,11 +3,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import t from "tap";
+import { findNpm } from "../../../command/npm.ts";
 import { manualPages } from "../../../scripts/docs/blocks.ts";
 import { listChecks, pureFolders } from "../../../scripts/gate/checks.ts";
 import { readDurations } from "../../../scripts/gate/durations.ts";
 import { secondsOf } from "../../../scripts/gate/jobs.ts";
-import { findNpm } from "../../../scripts/gate/npm.ts";
 import { readTestOptions } from "../../../scripts/gate/options.ts";
 import { isRotated } from "../../../scripts/gate/schedule.ts";
 import { namesOf, selectJobs } from "../../../scripts/gate/select.ts";
@@ -74,7 +74,7 @@ t.test("split.ts: each prefix selects a file, and the batches start in order", a
 t.test("listChecks: the quick gate has seeds and one cluster of real processes", async (t) => {
   const quick = catalogue.checks.filter(({ gate }) => gate === "quick");
   const count = (script) => quick.filter(({ args }) => args.includes(script)).length;
-  t.strictSame([count("scripts/simulate.ts"), count("scripts/chaos.ts")], [2, 1]);
+  t.strictSame([count("cli/simulate.ts"), count("cli/chaos.ts")], [2, 1]);
 });
 
 t.test("listChecks: each file or folder that selects a rotating check exists", async (t) => {

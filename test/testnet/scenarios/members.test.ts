@@ -3,8 +3,8 @@
 
 import t from "tap";
 import type { FaultAction, Scenario } from "../../../chaos/scenario/manifest.ts";
-import { readScenario } from "../../../scripts/chaos/cases.ts";
-import { clusterMismatch } from "../../../scripts/chaos/soak_mistakes.ts";
+import { readScenario } from "../../../cli/chaos/cases.ts";
+import { clusterMismatch } from "../../../cli/chaos/soak_mistakes.ts";
 import { planProcesses } from "../../../testnet/scenarios/plan.ts";
 import { createPresentSet } from "../../../testnet/scenarios/present_set.ts";
 import { createGoOnCheck } from "../../../testnet/scenarios/whole_quorum.ts";

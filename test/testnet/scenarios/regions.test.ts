@@ -2,9 +2,9 @@
 
 import t from "tap";
 import { loadModules } from "../../../chaos/module_sim.ts";
+import { readCases } from "../../../cli/chaos/cases.ts";
+import { parseChaosOptions } from "../../../cli/chaos/options.ts";
 import { MODULES } from "../../../modules/index.ts";
-import { readCases } from "../../../scripts/chaos/cases.ts";
-import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { protocolPart } from "../../../testnet/scenarios/parts/protocol.ts";
 

@@ -3,8 +3,8 @@
 import t from "tap";
 import { loadModules } from "../../../../chaos/module_sim.ts";
 import { purposeIn } from "../../../../chaos/scenario/library.ts";
+import { readScenario } from "../../../../cli/chaos/cases.ts";
 import { MODULES } from "../../../../modules/index.ts";
-import { readScenario } from "../../../../scripts/chaos/cases.ts";
 import { parseOptions } from "../../../../test/support/testnet.ts";
 import { runTestnet } from "../../../../test/testnet/run_testnet.ts";
 import { planProcesses } from "../../../../testnet/scenarios/plan.ts";

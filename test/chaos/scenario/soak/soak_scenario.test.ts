@@ -4,7 +4,7 @@ import t from "tap";
 import type { Scenario } from "../../../../chaos/scenario/manifest.ts";
 import { parseScenario } from "../../../../chaos/scenario/schema.ts";
 import { soakScenario } from "../../../../chaos/scenario/soak/soak_scenario.ts";
-import { clusterMismatch, findSoakMistakes } from "../../../../scripts/chaos/soak_mistakes.ts";
+import { clusterMismatch, findSoakMistakes } from "../../../../cli/chaos/soak_mistakes.ts";
 import { planProcesses } from "../../../../testnet/scenarios/plan.ts";
 import { findScenario, modules } from "../../../support/simulator.ts";
 

@@ -15,7 +15,7 @@ import { type CasePlan, type CaseResult, caseAt, casesPerSweep, type LoadedPlan,
 import { createProgress } from "./progress.ts";
 import { SweepOutput } from "./sweep_output.ts";
 
-const WORKER_FILE = new URL("../simulate_thread.ts", import.meta.url);
+const WORKER_FILE = new URL("../../scripts/simulate_thread.ts", import.meta.url);
 
 /** Returns the exit code. */
 export async function runSweeps(given: CasePlan, choice: LoadedChoice, output: Output): Promise<number> {

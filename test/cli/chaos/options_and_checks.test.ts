@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { createRecovery } from "../../../chaos/report/summary/recovery.ts";
-import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
+import { parseChaosOptions } from "../../../cli/chaos/options.ts";
 import { createPartitionCheck } from "../../../testnet/scenarios/partition_check.ts";
 
 const parse = (...args: readonly string[]) => parseChaosOptions(args, "node");

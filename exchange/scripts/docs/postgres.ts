@@ -1,8 +1,8 @@
 /** `temporary-postgres` in a page's `setup`: runs an empty PostgreSQL until the page ends, and prints its URL. */
 
 import process from "node:process";
-import { END_SIGNALS } from "../../command/run.ts";
-import { findPostgres, startPostgres } from "../../exchange/modules/statements/test/postgres_server.ts";
+import { END_SIGNALS } from "../../../command/run.ts";
+import { findPostgres, startPostgres } from "../../modules/statements/test/postgres_server.ts";
 
 const programs = findPostgres();
 if (programs === undefined) throw new Error("PostgreSQL is not installed");

@@ -1,7 +1,7 @@
 /** What `runScenario` makes of its options, before it starts anything. */
 
 import t from "tap";
-import { prepareScenario } from "../../../scripts/chaos/run_scenario.ts";
+import { prepareScenario } from "../../../cli/chaos/run_scenario.ts";
 
 const clients = [async () => undefined];
 const example = (name: string): URL => new URL(`../../../examples/${name}`, import.meta.url);

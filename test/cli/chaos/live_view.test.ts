@@ -1,7 +1,7 @@
 /** Two lines that say where a chaos run stands. */
 
 import t from "tap";
-import { renderLiveView } from "../../../scripts/chaos/live_view.ts";
+import { renderLiveView } from "../../../cli/chaos/live_view.ts";
 import type { LiveStatus } from "../../../testnet/control/status.ts";
 
 const status = (rows: readonly object[]): LiveStatus =>

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { scenario } from "../../../chaos/scenario/build.ts";
+import { withKeptFiles } from "../../../cli/chaos/kept_case.ts";
 import { CommandFailure } from "../../../command/failure.ts";
 import { registryPath } from "../../../command/testnet_registry.ts";
-import { withKeptFiles } from "../../../scripts/chaos/kept_case.ts";
 import { useOwnRegistry } from "../../testnet/own_registry.ts";
 
 const folder = useOwnRegistry(t);

@@ -3,10 +3,10 @@
 import { spawnSync } from "node:child_process";
 import t from "tap";
 import { purposeIn } from "../../../chaos/scenario/library.ts";
+import { describeList, readList } from "../../../cli/chaos/list.ts";
+import { listScenarios } from "../../../cli/chaos/list_scenarios.ts";
 import { commandLineOf, OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { MODULES } from "../../../modules/index.ts";
-import { describeList, readList } from "../../../scripts/chaos/list.ts";
-import { listScenarios } from "../../../scripts/chaos/list_scenarios.ts";
 import { loadProcessScenarios } from "../../../testnet/scenarios/process_scenarios/all.ts";
 import { modules } from "../../support/simulator.ts";
 
@@ -14,7 +14,7 @@ const scenarios = listScenarios(modules, await loadProcessScenarios(MODULES));
 const namesIn = (text: string): readonly string[] => [...text.matchAll(/^ {2}(\w+) /gm)].map(([, name = ""]) => name);
 
 t.test("list.jsonl: it is what reading and planning every built-in scenario gives", async (t) => {
-  t.strictSame(readList(), scenarios, "if not: node scripts/chaos/write_list.ts");
+  t.strictSame(readList(), scenarios, "if not: node cli/chaos/write_list.ts");
 });
 
 /** Runs the command under a hook that refuses the files which take most of a run's start. */
@@ -24,7 +24,7 @@ function runWithoutModules(words) {
       if (/\\/(modules\\/index|simulator\\/run|package\\/prebuild)\\.ts$/.test(url)) throw new Error("loaded " + url);
       return next(url, context);
     } });`;
-  const { command, args, env } = commandLineOf("node", "scripts/chaos.ts", words);
+  const { command, args, env } = commandLineOf("node", "cli/chaos.ts", words);
   const preload = ["--import", `data:text/javascript,${encodeURIComponent(hook)}`];
   return spawnSync(command, [...preload, ...args], { encoding: "utf8", env: { ...process.env, ...env } });
 }

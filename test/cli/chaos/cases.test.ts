@@ -2,10 +2,10 @@
 
 import { join } from "node:path";
 import t from "tap";
+import { readCases } from "../../../cli/chaos/cases.ts";
+import { parseChaosOptions } from "../../../cli/chaos/options.ts";
 import { PROJECT_ROOT } from "../../../command/runtimes.ts";
 import { MODULES } from "../../../modules/index.ts";
-import { readCases } from "../../../scripts/chaos/cases.ts";
-import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
 import { loadProcessScenarios } from "../../../testnet/scenarios/process_scenarios/all.ts";
 import { hasOwnLoad, loadedBy } from "../../../testnet/scenarios/process_scenarios/loading.ts";
 import { planProcessScenario } from "../../../testnet/scenarios/process_scenarios/plan.ts";

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import t from "tap";
-import { checkScenarios } from "../../../scripts/chaos/check.ts";
-import { parseChaosOptions } from "../../../scripts/chaos/options.ts";
+import { checkScenarios } from "../../../cli/chaos/check.ts";
+import { parseChaosOptions } from "../../../cli/chaos/options.ts";
 import { modules } from "../../support/simulator.ts";
 
 const directory = t.testdir({
