@@ -9,7 +9,7 @@ import { formatTable, type JsonChoice, printResult } from "../command/result.ts"
 import type { Ending } from "../command/sdk/commands.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { MODULES } from "../modules/index.ts";
+import { LISTED_MODULES } from "../modules/list.ts";
 import { readConfig } from "../node/config/config.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
 import { readJson } from "../node/config/json_text.ts";
@@ -67,16 +67,16 @@ async function install(words: readonly string[], { node, check, json }: InstallO
   return EXIT_CODES.environment;
 }
 
-const moduleNameOf = ({ moduleId }: Peer): string | undefined => MODULES.find(({ api }) => api.id === moduleId)?.api.name;
+const moduleNameOf = ({ moduleId }: Peer): string | undefined => LISTED_MODULES.find(({ api }) => api.id === moduleId)?.api.name;
 
-const modulesNamed = (name: unknown): Modules => MODULES.flatMap(({ api }) => (api.name === name ? [api] : []));
+const modulesNamed = (name: unknown): Modules => LISTED_MODULES.flatMap(({ api }) => (api.name === name ? [api] : []));
 
 async function peersNamedBy(word: string): Promise<readonly Peer[]> {
   const peer = PEERS.find(({ name, version }) => word === name || word === `${name}@${version}`);
   if (peer !== undefined) return [peer];
   if (modulesNamed(word).length > 0) return peersOf(modulesNamed(word));
   if (existsSync(word)) return peersOf(await modulesOfFile(word));
-  const names = [...PEERS.map(({ name }) => name), ...MODULES.map(({ api }) => api.name)];
+  const names = [...PEERS.map(({ name }) => name), ...LISTED_MODULES.map(({ api }) => api.name)];
   const pinned = PEERS.map(({ name, version }) => `${name}@${version}`).join(", ");
   throw usageFailure(`${JSON.stringify(word)} is no file, module or optional package${meantHint(word, names)}; the packages are ${pinned}`);
 }

@@ -3,9 +3,7 @@
 import type { Command } from "commander";
 import { CommandFailure, messageOf, systemCodeOf } from "../command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
-import { MODULES } from "../modules/index.ts";
 import { openFailure } from "../node/driver/store_errors.ts";
-import { loadNodeParts } from "../node/modules/host.ts";
 import { copyStore, restoreStore } from "../storage/copying.ts";
 import { StoreError } from "../storage/errors.ts";
 import { inspectStore, type StoreSummary } from "../storage/inspection.ts";
@@ -95,8 +93,10 @@ function describeStore(summary: StoreSummary): string {
   ]);
 }
 
-const databasesOfModules = async (): Promise<readonly string[]> =>
-  (await loadNodeParts(MODULES)).flatMap(({ node }) => node.databases ?? []);
+async function databasesOfModules(): Promise<readonly string[]> {
+  const [{ MODULES }, { loadNodeParts }] = await Promise.all([import("../modules/index.ts"), import("../node/modules/host.ts")]);
+  return (await loadNodeParts(MODULES)).flatMap(({ node }) => node.databases ?? []);
+}
 
 async function explainingErrors(directory: string, act: () => void | Promise<void>): Promise<void> {
   try {

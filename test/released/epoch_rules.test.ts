@@ -5,9 +5,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
+import { LISTED_MODULES } from "../../modules/list.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { successorOf } from "../../node/operator/successor.ts";
-import { MODULES } from "../support/modules.ts";
 import { unpack } from "./archive.ts";
 
 t.setTimeout(240_000);
@@ -20,7 +20,7 @@ const released = JSON.parse(readFileSync(genesisFile, "utf8")) as { readonly mem
 
 async function replay(epochRules2FromHeight: number | undefined): ReturnType<typeof successorOf> {
   writeFileSync(genesisFile, JSON.stringify({ ...released, members: { ...released.members, epochRules2FromHeight } }));
-  return await successorOf(await readConfig(join(directory, "v0", "config.json")), MODULES);
+  return await successorOf(await readConfig(join(directory, "v0", "config.json")), LISTED_MODULES);
 }
 
 t.test("E41: release 9268fa6b: its blocks give its roots, also with a switch configured above them", async (t) => {

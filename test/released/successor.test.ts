@@ -4,10 +4,10 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { type ChainId, createLightClient } from "../../client/index.ts";
+import { LISTED_MODULES } from "../../modules/list.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { assert } from "../../types/assert.ts";
 import { addToJson, jsonOf, makeKeys, said, startLocal, until } from "../support/local_nodes.ts";
-import { MODULES } from "../support/modules.ts";
 import { FEE_ASSET, openRelease } from "./released_network.ts";
 import { paySealed } from "./sealed_payment.ts";
 
@@ -18,7 +18,7 @@ t.test("E16: genesis --from-store: a store of release 35ac78c, a new chain has i
   const [config, genesis] = [join(directory, "v0", "config.json"), join(directory, "second.json")];
   const validator = await makeKeys(directory, "new");
   const make = (out: string, from = config) =>
-    said(() => runCommandLine(["genesis", "--from-store", from, "--name", "second", "--out", out, validator], { modules: MODULES }));
+    said(() => runCommandLine(["genesis", "--from-store", from, "--name", "second", "--out", out, validator], { modules: LISTED_MODULES }));
   t.match(await make(join(directory, "genesis.json")), { code: 1, text: /replaces no genesis/ });
   const made = await make(genesis);
   const { chainId, origin } = JSON.parse(/^\{.*\}$/ms.exec(made.text)?.[0] ?? made.text) as { chainId: ChainId; origin: object };
@@ -36,7 +36,7 @@ t.test("E16: genesis --from-store: a store of release 35ac78c, a new chain has i
   for (const wrong of [state.subarray(0, -1), state.with(-1, 0xff), new Uint8Array(0), undefined]) {
     if (wrong === undefined) rmSync(stateFile);
     else writeFileSync(stateFile, wrong);
-    t.match(await said(() => runCommandLine(["--config", config, "--check"], { modules: MODULES })), {
+    t.match(await said(() => runCommandLine(["--config", config, "--check"], { modules: LISTED_MODULES })), {
       code: 1,
       text: /second\.json\.state cannot be used/,
     });

@@ -8,13 +8,13 @@ import pino from "pino";
 import type { Test } from "tap";
 import { createRpc, type Rpc } from "../../client/index.ts";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
+import { LISTED_MODULES } from "../../modules/list.ts";
 import { readConfig } from "../../node/config/config.ts";
 import type { ReplaceableParts } from "../../node/machine/machine.ts";
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
 import { RELEASED_PASSPHRASE } from "../released/released_network.ts";
-import { MODULES } from "./modules.ts";
 
 process.env.SEALSTONE_PASSPHRASE = RELEASED_PASSPHRASE;
 
@@ -31,7 +31,7 @@ export async function startLocal(t: Test, configFile: string, parts: Partial<Par
     const close = store.close.bind(store);
     return Object.assign(store, { close: () => close().finally(closed.resolve) });
   };
-  const node = await startNode(config, { ...options, modules: MODULES, ...PRODUCTION_PARTS, ...parts, openStore });
+  const node = await startNode(config, { ...options, modules: LISTED_MODULES, ...PRODUCTION_PARTS, ...parts, openStore });
   // A node's own stop returns at a deadline, at which a busy machine may not have closed the store.
   const stop = (): Promise<void> => node.stop().then(() => closed.promise);
   t.teardown(stop);
@@ -59,7 +59,9 @@ export async function said(run: () => Promise<number>): Promise<{ readonly code:
 /** Writes NAME-keys.json, and returns the file of their public part. */
 export async function makeKeys(directory: string, name: string): Promise<string> {
   const { text } = await said(() =>
-    runCommandLine(["keygen", "--out", join(directory, `${name}-keys.json`), "--cost", String(KEY_FILE_COST_MIN)], { modules: MODULES }),
+    runCommandLine(["keygen", "--out", join(directory, `${name}-keys.json`), "--cost", String(KEY_FILE_COST_MIN)], {
+      modules: LISTED_MODULES,
+    }),
   );
   const file = join(directory, `${name}-public.json`);
   writeFileSync(file, text.slice(text.indexOf("{"), text.lastIndexOf("}") + 1));
