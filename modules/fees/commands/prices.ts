@@ -2,13 +2,12 @@
 
 import type { Command } from "commander";
 import { gasOf } from "../../../client/fees.ts";
-import { lacksRoute } from "../../../client/http.ts";
 import { transfer } from "../../../client/operations.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../command/result.ts";
 import { answered, type NodeChoice, nodeOption, rpcOf } from "../../../command/sdk/node_option.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
 import { costAt, FEE_DIMENSIONS, type PerDimension } from "../../../types/fees/prices.ts";
-import { type FeeQuote, fixedQuoteOf } from "../../../types/fees/routes.ts";
+import type { FeeQuote } from "../../../types/fees/routes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 
@@ -23,11 +22,7 @@ export function addPrices(fees: Command): void {
       const rpc = rpcOf(options);
       const [chain, prices] = await Promise.all([rpc.genesis(), rpc.fees()]);
       const { genesis } = answered(chain, options);
-      // A node of an earlier release has no such route, and only fixed fees.
-      const isEarlier = lacksRoute(prices) && genesis.application === "ledger";
-      const quote = isEarlier
-        ? fixedQuoteOf(genesis.parameters, answered(await rpc.status(), options).executedHeight)
-        : answered(prices, options);
+      const quote = answered(prices, options);
       printResult(quote, { json: options.json, text: textOf(quote, genesis), pipe: "text" });
     });
 }

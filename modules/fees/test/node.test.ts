@@ -1,7 +1,3 @@
-/** Real validators and a builder with a target of two transactions a second, and the senders that this project ships. */
-
-import { once } from "node:events";
-import { createServer } from "node:http";
 import process from "node:process";
 import t from "tap";
 import { createRpc } from "../../../client/index.ts";
@@ -76,17 +72,6 @@ t.test("FE16: neither the SDK nor a command sends anything above the cap", async
   t.match(await pay().finally(() => delete process.env.SEALSTONE_FEE_CAP), { code: 1, stderr: /above your cap/ });
   t.equal(await balanceOf(accounts[5]), before);
   t.equal((await pay()).code, 0);
-});
-
-t.test("`sealstone fees` shows the fees of genesis where a node has no route for them", async (t) => {
-  const earlier = createServer(async (request, response) => {
-    const answer = await fetch(`${url}${request.url.replace("/v1/fees", "/v1/unknown")}`);
-    response.writeHead(answer.status, { "content-type": "application/json", connection: "close" }).end(await answer.text());
-  }).listen(0, "127.0.0.1");
-  t.teardown(() => earlier.close());
-  await once(earlier, "listening");
-  const { json } = await runSealstone("fees", "--node", `http://127.0.0.1:${earlier.address().port}`, "--json");
-  t.match(json, { isDynamic: false, prices: { transaction: 2, gas: 1 } });
 });
 
 t.test("FE2: prices are still high after a restart, and `sealstone fees` shows them", async (t) => {
