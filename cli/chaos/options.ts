@@ -1,3 +1,5 @@
+/** The command line of `sealstone chaos`. Every error message says what is allowed. */
+
 import type { KeepChoice } from "../../chaos/kept/option.ts";
 import type { LoadedChoice } from "../../chaos/modules/choice.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../chaos/modules/choice_options.ts";

@@ -44,7 +44,7 @@ export type SignerChange =
   | { readonly type: "record"; readonly record: SafetyRecord };
 
 export type SignerInput =
-  /** `node` is its position in `nodes`. A later connection has a higher number. */
+  /** `node` is its position in `nodes`. A later connection has a higher number. The driver has checked its `hello` (RS21). */
   | { readonly type: "message"; readonly connection: number; readonly node: number; readonly message: ToSigner }
   | { readonly type: "closed"; readonly connection: number }
   /** Every 50 ms. */

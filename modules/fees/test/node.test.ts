@@ -1,3 +1,5 @@
+/** Real validators and a builder with a target of two transactions a second, and the senders that this project ships. */
+
 import process from "node:process";
 import t from "tap";
 import { createRpc } from "../../../client/index.ts";
