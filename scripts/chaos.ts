@@ -43,7 +43,7 @@ async function load(options: ChaosOptions) {
 async function run(options: ChaosOptions, args: readonly string[]): Promise<number> {
   const { enterOwnNamespaces, isInOwnNamespaces, runInOwnNamespaces } = await import("../testnet/kernel/namespaces.ts");
   const isKernel = options.isKernel === true;
-  if (isKernel && !isInOwnNamespaces()) return runInOwnNamespaces("cli/chaos.ts", args);
+  if (isKernel && !isInOwnNamespaces()) return runInOwnNamespaces("scripts/chaos.ts", args);
   const { runChaos } = await import("../cli/chaos/command.ts");
   const loaded = await load(options);
   const [ending, healing] = [new AbortController(), new AbortController()];

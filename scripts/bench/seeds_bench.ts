@@ -51,7 +51,7 @@ function firstCore(): string | undefined {
 async function simulate(seeds: number, { cores: coresMax, pinnedTo }: { readonly cores?: number; readonly pinnedTo?: string }) {
   const words = ["--scenario", join(import.meta.dirname, "seeds_bench.yaml"), "--seeds", String(seeds), "--json"];
   if (coresMax !== undefined) words.push("--cores", String(coresMax));
-  const args = scriptArgs(OWN_RUNTIME, "cli/simulate.ts", words);
+  const args = scriptArgs(OWN_RUNTIME, "scripts/simulate.ts", words);
   const startedMs = performance.now();
   const { signal } = new AbortController();
   const { exitCode, output, errors } = await runChild({

@@ -120,7 +120,7 @@ type MakeCheck = (name: string, group: CheckGroup, script: string, ...args: read
 
 /** Over IPv4 on a machine without `::1`. */
 function onDeno(tool: MakeCheck, scenario: string): Check {
-  const check = tool(`chaos on Deno, ${scenario}`, "simulate", "cli/chaos.ts", "--scenario", scenario, "--runtime", "deno");
+  const check = tool(`chaos on Deno, ${scenario}`, "simulate", "scripts/chaos.ts", "--scenario", scenario, "--runtime", "deno");
   return { ...rotating(check, SUBJECTS.deno), env: hasIpv6Loopback() ? { [IPV6_VARIABLE]: "1" } : {} };
 }
 
@@ -130,47 +130,55 @@ const ALL_WITH_SIGNERS = ["--signers", "--finality", "fast", "--epochs", "--seed
  *  caught. */
 function simulations(tool: MakeCheck): Check[] {
   const combined = (name: string, ...args: readonly string[]): Check =>
-    tool(`simulate combined modules, ${name}`, "simulate", "cli/simulate.ts", "--combined", ...args);
+    tool(`simulate combined modules, ${name}`, "simulate", "scripts/simulate.ts", "--combined", ...args);
   // They need Node. CCXT and FIX take part only in a check that has peers.
   const clients = (seeds: string): Check[] =>
-    OWN_RUNTIME === "node" ? [tool(`simulate clients, seeds ${seeds}`, "simulate", "cli/simulate.ts", "--clients", "--seeds", seeds)] : [];
+    OWN_RUNTIME === "node"
+      ? [tool(`simulate clients, seeds ${seeds}`, "simulate", "scripts/simulate.ts", "--clients", "--seeds", seeds)]
+      : [];
   const quick = [
-    tool("simulate seeds 1 to 20", "simulate", "cli/simulate.ts", "--seeds", "1..20"),
-    tool("simulate seeds 1 to 10 with fast finality", "simulate", "cli/simulate.ts", "--finality", "fast", "--seeds", "1..10"),
-    tool("chaos, a partition of real processes", "simulate", "cli/chaos.ts", "--scenario", "halves"),
+    tool("simulate seeds 1 to 20", "simulate", "scripts/simulate.ts", "--seeds", "1..20"),
+    tool("simulate seeds 1 to 10 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "1..10"),
+    tool("chaos, a partition of real processes", "simulate", "scripts/chaos.ts", "--scenario", "halves"),
   ];
   const scenarios = LONG_SCENARIOS.flatMap((name) => ["--scenario", name]);
   const others = [
     ...clients("5..5"),
     ...clients("8..12").map((check) => rotating(check, SUBJECTS.clients)),
-    tool("simulate seeds 21 to 100", "simulate", "cli/simulate.ts", "--seeds", "21..100"),
-    tool("simulate 10 seeds whose validator sets change", "simulate", "cli/simulate.ts", "--epochs", "--seeds", "10"),
-    tool("simulate 10 seeds with remote signers", "simulate", "cli/simulate.ts", "--signers", "--seeds", "10"),
-    tool("simulate 10 seeds of what moves a lease", "simulate", "cli/simulate.ts", "--leases", "--seeds", "10"),
-    tool("simulate 3 seeds with signers, fast finality and changing sets", "simulate", "cli/simulate.ts", ...ALL_WITH_SIGNERS),
-    tool("simulate seeds 11 to 35 with fast finality", "simulate", "cli/simulate.ts", "--finality", "fast", "--seeds", "11..35"),
+    tool("simulate seeds 21 to 100", "simulate", "scripts/simulate.ts", "--seeds", "21..100"),
+    tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
+    tool("simulate 10 seeds with remote signers", "simulate", "scripts/simulate.ts", "--signers", "--seeds", "10"),
+    tool("simulate 10 seeds of what moves a lease", "simulate", "scripts/simulate.ts", "--leases", "--seeds", "10"),
+    tool("simulate 3 seeds with signers, fast finality and changing sets", "simulate", "scripts/simulate.ts", ...ALL_WITH_SIGNERS),
+    tool("simulate seeds 11 to 35 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "11..35"),
     tool(
       "simulate 5 seeds with fast finality whose sets change",
       "simulate",
-      "cli/simulate.ts",
+      "scripts/simulate.ts",
       "--finality",
       "fast",
       "--epochs",
       "--seeds",
       "5",
     ),
-    tool("simulate 4 seeds with real signatures and sealing", "simulate", "cli/simulate.ts", "--seeds", "5..8", "--bls"),
+    tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
     combined("one seed on one ledger", "--no-consensus", "--seed", "3"),
     rotating(combined("every operation", "--no-consensus", "--every-operation", "--seeds", COVERING_SEEDS), SUBJECTS.allModules),
     combined("one seed on a cluster", "--seed", "3"),
-    rotating(tool("simulate costs of operations and tables", "simulate", "cli/simulate.ts", "--costs"), SUBJECTS.allModules),
+    rotating(tool("simulate costs of operations and tables", "simulate", "scripts/simulate.ts", "--costs"), SUBJECTS.allModules),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
-    rotating(tool("chaos, three more scenarios on real processes", "simulate", "cli/chaos.ts", ...scenarios), SUBJECTS.processes),
-    tool("chaos, builders under partitions", "simulate", "cli/chaos.ts", "--scenario", "builders_partition"),
+    rotating(tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios), SUBJECTS.processes),
+    tool("chaos, builders under partitions", "simulate", "scripts/chaos.ts", "--scenario", "builders_partition"),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),
-    tool("simulate 2 seeds of speed under attack", "simulate", "cli/simulate.ts", "--attacks", "--seeds", "1..2"),
+    tool("simulate 2 seeds of speed under attack", "simulate", "scripts/simulate.ts", "--attacks", "--seeds", "1..2"),
   ];
-  const speed = tool("chaos, speed under attack on real processes", "simulate", "cli/chaos.ts", "--scenario", "slow_leader_and_squatter");
+  const speed = tool(
+    "chaos, speed under attack on real processes",
+    "simulate",
+    "scripts/chaos.ts",
+    "--scenario",
+    "slow_leader_and_squatter",
+  );
   return [
     ...quick,
     ...clients("1..3").map(longWithoutPeers),

@@ -44,7 +44,7 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   });
   if (source !== undefined) {
     const seed = index + 1;
-    const name = { index, name: `${source} seed ${seed}`, replay: ["cli/simulate.ts", "--module", source, "--seed", String(seed)] };
+    const name = { index, name: `${source} seed ${seed}`, replay: ["scripts/simulate.ts", "--module", source, "--seed", String(seed)] };
     return clusterCase(
       name,
       seedWithRevision(seedWithChosen(seedWithLedgerDelay(seedWithDistance(expandSeed(seed))), { modules, chosen: [source] }), modules),
@@ -57,11 +57,11 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   const name = corpus[index];
   if (name !== undefined) {
     const { file, scenario } = readCorpusScenario(name, modules);
-    return clusterCase({ index, name, replay: ["cli/simulate.ts", "--scenario", relative(PROJECT_ROOT, file)] }, scenario);
+    return clusterCase({ index, name, replay: ["scripts/simulate.ts", "--scenario", relative(PROJECT_ROOT, file)] }, scenario);
   }
   const seed = index - corpus.length + 1;
   return clusterCase(
-    { index, name: `seed ${seed}`, replay: ["cli/simulate.ts", "--seed", String(seed)] },
+    { index, name: `seed ${seed}`, replay: ["scripts/simulate.ts", "--seed", String(seed)] },
     seedWithRevision(seedWithLedgerDelay(seedWithDistance(expandSeed(seed))), modules),
   );
 }

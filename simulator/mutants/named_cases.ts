@@ -25,7 +25,7 @@ export const EVERY_FAULT_FILE = "simulator/mutants/every_fault.yaml";
 export const NAMED_CASES: readonly NamedCase[] = [
   {
     name: "every_fault",
-    replay: ["cli/simulate.ts", "--scenario", EVERY_FAULT_FILE],
+    replay: ["scripts/simulate.ts", "--scenario", EVERY_FAULT_FILE],
     run: async (modules) => gapOf(runEveryFault(modules)),
   },
   twinsCase("twins/fast", "--finality fast --picked --silent --rounds 2 --scenarios 500"),
@@ -51,7 +51,7 @@ function gapOf({ violation, faults }: RunResult): Finding | undefined {
 function scriptedCase(name: string, scenario: PlayableScenario): NamedCase {
   return {
     name,
-    replay: ["cli/simulate.ts", "--story", scenario.name],
+    replay: ["scripts/simulate.ts", "--story", scenario.name],
     run: async (modules) => (await scenario.run(modules)).violation,
   };
 }

@@ -1,5 +1,5 @@
 /** Plants the bug that SEALSTONE_MUTANT names into any command, and into the validators and other scripts that it starts:
- *  `SEALSTONE_MUTANT=NAME node --import ./simulator/mutants/preload.ts cli/simulate.ts --seed 7` (Deno: `deno run -A --preload …`).
+ *  `SEALSTONE_MUTANT=NAME node --import ./simulator/mutants/preload.ts scripts/simulate.ts --seed 7` (Deno: `deno run -A --preload …`).
  *  It announces the bug on stderr. A command in which the bug was never in force exits with code 2, and not with 0 (PB6). */
 
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

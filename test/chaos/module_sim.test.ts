@@ -75,5 +75,5 @@ t.test("SIM8: a module's scenarios are found, and searched for planted bugs", as
 
 t.test("SIM8: the planted bugs of a declared module are searched in seeds with that module", async (t) => {
   const { name } = caseAt(1, "trial", await withTrial({}));
-  t.strictSame(name.replay, ["cli/simulate.ts", "--module", "trial", "--seed", "2"]);
+  t.strictSame(name.replay, ["scripts/simulate.ts", "--module", "trial", "--seed", "2"]);
 });

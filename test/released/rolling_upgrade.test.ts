@@ -15,7 +15,7 @@ for (const finality of ["standard", "fast"]) {
     { skip: skipWithout(PREVIOUS_RELEASE) },
     async (t) => {
       const words = ["--scenario", "release_upgrade", "--from", checkOut(t, PREVIOUS_RELEASE), "--finality", finality, "--json"];
-      const { command, args, env: own } = commandLineOf(OWN_RUNTIME, "cli/chaos.ts", words);
+      const { command, args, env: own } = commandLineOf(OWN_RUNTIME, "scripts/chaos.ts", words);
       const env = { ...GATE_ENVIRONMENT, ...own, TMPDIR: temporaryDirectory(t) };
       const { exitCode, stdout, stderr } = await runProcess({ command, args, cwd: PROJECT_ROOT, env, deadlineMs: 480_000 });
       if (!t.equal(exitCode, 0, "the exit code", { stderr })) return;

@@ -13,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), "sealstone-simulate-"));
 t.teardown(() => rmSync(folder, { recursive: true, force: true }));
 
 async function simulate(...args: string[]): Promise<{ exitCode: number | undefined; stdout: string; stderr: string }> {
-  const plan = { command: process.execPath, args: scriptArgs(OWN_RUNTIME, "cli/simulate.ts", args), cwd: PROJECT_ROOT };
+  const plan = { command: process.execPath, args: scriptArgs(OWN_RUNTIME, "scripts/simulate.ts", args), cwd: PROJECT_ROOT };
   return runProcess({ ...plan, env: GATE_ENVIRONMENT, deadlineMs: 120_000 });
 }
 

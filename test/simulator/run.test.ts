@@ -33,7 +33,7 @@ t.test("simulate: two processes, Node and Deno, the same trace hash", async (t) 
   const hashes: string[] = SEEDS.map((seed) => runScenario(seedWithRevision(expandSeed(seed), modules)).traceHash);
   for (const runtime of runtimes) {
     for (const [index, seed] of SEEDS.entries()) {
-      const args = scriptArgs(runtime.name, "cli/simulate.ts", ["--seed", String(seed), "--json"]);
+      const args = scriptArgs(runtime.name, "scripts/simulate.ts", ["--seed", String(seed), "--json"]);
       const child = await runProcess({ command: runtime.executable, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: 120_000 });
       t.equal(child.exitCode, 0, child.stderr);
       const run = JSON.parse(child.stdout.split("\n")[0] ?? "{}") as { traceHash?: string };

@@ -27,7 +27,7 @@ t.test("UA7: where the slowest leader sets Δ, the search prints an attack that 
   const file = join(t.testdir(), "chain.yaml");
   writeFileSync(file, CHAIN);
   const preload = OWN_RUNTIME === "deno" ? ["run", "-A", "--preload", PRELOAD] : ["--import", PRELOAD];
-  const args = [...preload, "cli/simulate.ts", "--search", "--scenario", file, "--runs", "8", "--seed", "8"];
+  const args = [...preload, "scripts/simulate.ts", "--search", "--scenario", file, "--runs", "8", "--seed", "8"];
   const env = { ...process.env, [MUTANT_VARIABLE]: "slowest-leader-sets-delta" };
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: PROJECT_ROOT, env, encoding: "utf8" });
   t.equal(status, 128, "the exit code of a liveness failure", { stderr });

@@ -14,7 +14,7 @@ const ON_NODE = { skip: OWN_RUNTIME !== "node" && "it needs Node", timeout: 280_
 t.setTimeout(600_000);
 
 async function simulate(words: string, more = {}) {
-  const args = scriptArgs(OWN_RUNTIME, "cli/simulate.ts", ["--clients", "--json", ...words.split(" ")]);
+  const args = scriptArgs(OWN_RUNTIME, "scripts/simulate.ts", ["--clients", "--json", ...words.split(" ")]);
   const env = { ...GATE_ENVIRONMENT, ...more };
   const ended = await runProcess({ command: process.execPath, args, cwd: PROJECT_ROOT, env, deadlineMs: 280_000 });
   return { ...ended, events: ended.stdout.split("\n").flatMap((line) => (line === "" ? [] : JSON.parse(line))) };

@@ -24,7 +24,7 @@ function runWithoutModules(words) {
       if (/\\/(modules\\/index|simulator\\/run|package\\/prebuild)\\.ts$/.test(url)) throw new Error("loaded " + url);
       return next(url, context);
     } });`;
-  const { command, args, env } = commandLineOf("node", "cli/chaos.ts", words);
+  const { command, args, env } = commandLineOf("node", "scripts/chaos.ts", words);
   const preload = ["--import", `data:text/javascript,${encodeURIComponent(hook)}`];
   return spawnSync(command, [...preload, ...args], { encoding: "utf8", env: { ...process.env, ...env } });
 }

@@ -17,7 +17,7 @@ const CASES = [
 
 for (const [title, scenario] of CASES) {
   t.test(`TH7: ${title}`, { timeout: 700_000 }, async (t) => {
-    const { command, args, env } = commandLineOf(OWN_RUNTIME, "cli/chaos.ts", ["--scenario", scenario, "--json"]);
+    const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/chaos.ts", ["--scenario", scenario, "--json"]);
     const { status, stdout, stderr } = spawnSync(command, [...args], {
       env: { ...process.env, ...env, [CORES_VARIABLE]: "4" },
       encoding: "utf8",

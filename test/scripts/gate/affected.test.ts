@@ -67,7 +67,7 @@ t.test("selectAffected: a change of the exchange alone selects no test or plante
 });
 
 t.test("selectAffected: a change of the chaos command or of a scenario selects the tests that run them as processes", async (t) => {
-  for (const changed of ["cli/chaos.ts", "cli/chaos/cases.ts", "chaos/scenario/library/halves.yaml"])
+  for (const changed of ["scripts/chaos.ts", "cli/chaos/cases.ts", "chaos/scenario/library/halves.yaml"])
     t.ok(namesOf(jobsAfter(changed)).includes("node test/testnet/scenarios/standby.test.ts"), changed);
   t.ok(namesOf(jobsAfter("chaos/scenario/library/halves.yaml")).includes("node test/chaos/scenario/library.test.ts"));
 });

@@ -74,7 +74,7 @@ t.test("split.ts: each prefix selects a file, and the batches start in order", a
 t.test("listChecks: the quick gate has seeds and one cluster of real processes", async (t) => {
   const quick = catalogue.checks.filter(({ gate }) => gate === "quick");
   const count = (script) => quick.filter(({ args }) => args.includes(script)).length;
-  t.strictSame([count("cli/simulate.ts"), count("cli/chaos.ts")], [2, 1]);
+  t.strictSame([count("scripts/simulate.ts"), count("scripts/chaos.ts")], [2, 1]);
 });
 
 t.test("listChecks: each file or folder that selects a rotating check exists", async (t) => {

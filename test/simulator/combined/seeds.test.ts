@@ -10,7 +10,7 @@ import { modules } from "../../support/simulator.ts";
 t.setTimeout(300_000);
 
 t.test("CM5: --every-operation prints a count by operation, and fails for those that a seed lacks", async (t) => {
-  const args = scriptArgs(OWN_RUNTIME, "cli/simulate.ts", ["--combined", "--no-consensus", "--every-operation", "--seed", "2"]);
+  const args = scriptArgs(OWN_RUNTIME, "scripts/simulate.ts", ["--combined", "--no-consensus", "--every-operation", "--seed", "2"]);
   const plan = { command: process.execPath, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: 240_000 };
   const { exitCode, stdout } = await runProcess(plan);
   t.equal(exitCode, 128);

@@ -114,7 +114,7 @@ t.test("parseMutantOptions: every mistake is named with what is allowed", async 
 });
 
 t.test("parseMutationEvent: events are read, other lines are not", async (t) => {
-  const event = { type: "case", case: { index: 3, name: "seed 2", replay: ["cli/simulate.ts", "--seed", "2"] } } as const;
+  const event = { type: "case", case: { index: 3, name: "seed 2", replay: ["scripts/simulate.ts", "--seed", "2"] } } as const;
   t.same(parseMutationEvent(JSON.stringify(event)), event);
   for (const line of ["", "hello", "{", '{"type":"other"}', "null", "[1]"]) t.equal(parseMutationEvent(line), undefined, line);
 });
@@ -125,7 +125,7 @@ const found = (name: string, seconds: number): MutationResult => ({
   seconds,
   cases: 4,
   found: {
-    case: { index: 3, name: "seed 2", replay: ["cli/simulate.ts", "--seed", "2"] },
+    case: { index: 3, name: "seed 2", replay: ["scripts/simulate.ts", "--seed", "2"] },
     finding: { invariant: "signedOnce", kind: "safety", detail: "Twice." },
   },
   unsound: [],
@@ -161,7 +161,7 @@ t.test("eventOf and describeResult: a kill with its case and replay command, a s
     case: "seed 2",
     invariant: "signedOnce",
   });
-  const seed = { index: 3, name: "seed 2", replay: ["cli/simulate.ts", "--seed", "2"] };
+  const seed = { index: 3, name: "seed 2", replay: ["scripts/simulate.ts", "--seed", "2"] };
   const replay = replayCommand(killed.mutant, seed);
   t.match(replay, /^SEALSTONE_MUTANT=votes-again .* scripts\/simulate\.ts --seed 2$/);
   const scripts = replay.match(/\S+\.ts/g) ?? [];

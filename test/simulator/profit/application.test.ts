@@ -23,7 +23,7 @@ const cwd = t.testdir({
 });
 
 function simulate(line: string) {
-  const args = [...("Deno" in globalThis ? ["run", "-A"] : []), path.join(ROOT, "cli/simulate.ts"), "--profit", ...line.split(" ")];
+  const args = [...("Deno" in globalThis ? ["run", "-A"] : []), path.join(ROOT, "scripts/simulate.ts"), "--profit", ...line.split(" ")];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: "utf8" });
   return { status, text: stdout + stderr };
 }

@@ -24,7 +24,7 @@ interface Event {
 
 export function startKernel(t: Test, words: readonly string[], { flags = [] as readonly string[], env = {} } = {}) {
   const directory = mkdtempSync(join(tmpdir(), "ss-"));
-  const args = [...flags, ...scriptArgs(OWN_RUNTIME, "cli/chaos.ts", ["--kernel", "--json", ...words])];
+  const args = [...flags, ...scriptArgs(OWN_RUNTIME, "scripts/chaos.ts", ["--kernel", "--json", ...words])];
   const child = spawn(process.execPath, args, {
     cwd: PROJECT_ROOT,
     env: { ...process.env, ...GATE_ENVIRONMENT, TMPDIR: directory, ...env },

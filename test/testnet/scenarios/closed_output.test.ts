@@ -13,7 +13,7 @@ t.setTimeout(120_000);
 t.test("TN7: chaos: nobody reads any more, no process and no file is left", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "ss-"));
   t.teardown(() => rm(directory, { recursive: true, force: true }));
-  const { command, args, env } = commandLineOf(OWN_RUNTIME, "cli/chaos.ts", ["--scenario", "halves"]);
+  const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/chaos.ts", ["--scenario", "halves"]);
   const { NODE_OPTIONS: _, ...own } = process.env;
   const child = spawn(command, args, {
     cwd: PROJECT_ROOT,

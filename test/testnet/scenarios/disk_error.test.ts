@@ -13,7 +13,7 @@ t.setTimeout(600_000);
 t.test("V10, V14: disk_error holds on real processes, and each of its faults has an effect", async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "ss-"));
   t.teardown(() => rm(directory, { recursive: true, force: true }));
-  const { command, args, env } = commandLineOf(OWN_RUNTIME, "cli/chaos.ts", ["--scenario", "disk_error", "--json"]);
+  const { command, args, env } = commandLineOf(OWN_RUNTIME, "scripts/chaos.ts", ["--scenario", "disk_error", "--json"]);
   const variables = { ...GATE_ENVIRONMENT, ...env, TMPDIR: directory };
   const { exitCode, stdout, stderr } = await runProcess({ command, args, cwd: PROJECT_ROOT, env: variables, deadlineMs: 540_000 });
   const [{ violations, verdict }] = JSON.parse(stdout.trim().split("\n").at(-1)).scenarios;

@@ -17,7 +17,7 @@ t.teardown(() => rm(directory, { recursive: true, force: true }));
 async function chaos(...words: readonly string[]) {
   const runtime = findRuntime(OWN_RUNTIME);
   if (runtime === undefined) throw new Error(`${OWN_RUNTIME} runs this test`);
-  const args = scriptArgs(runtime.name, "cli/chaos.ts", [...words, "--json"]);
+  const args = scriptArgs(runtime.name, "scripts/chaos.ts", [...words, "--json"]);
   const env = { ...GATE_ENVIRONMENT, TMPDIR: directory };
   const { exitCode, stdout, stderr } = await runProcess({ command: runtime.executable, args, cwd: PROJECT_ROOT, env, deadlineMs: 200_000 });
   const events = stdout.split("\n").flatMap((line) => (line === "" ? [] : [JSON.parse(line) as { readonly type: string }]));

@@ -16,7 +16,7 @@ t.test("CF40, Z20, R14: a clock 5 s behind, an alert names its validator", { tim
   t.teardown(() => rm(directory, { recursive: true, force: true }));
   const runtime = findRuntime(OWN_RUNTIME);
   if (runtime === undefined) throw new Error(`${OWN_RUNTIME} runs this test`);
-  const args = scriptArgs(runtime.name, "cli/chaos.ts", ["--scenario", join(import.meta.dirname, "silenced.yaml"), "--json"]);
+  const args = scriptArgs(runtime.name, "scripts/chaos.ts", ["--scenario", join(import.meta.dirname, "silenced.yaml"), "--json"]);
   const env = { ...GATE_ENVIRONMENT, TMPDIR: directory };
   const { exitCode, stdout, stderr } = await runProcess({ command: runtime.executable, args, cwd: PROJECT_ROOT, env, deadlineMs: 360_000 });
   t.equal(exitCode, 0, stderr.slice(-2_000));

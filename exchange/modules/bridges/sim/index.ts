@@ -27,7 +27,7 @@ function mutationCase(index: number, modules: readonly SimulatedModule[]): Mutat
   const found = name === undefined ? undefined : findScenario(name, modules);
   if (name === undefined || found?.ok !== true) return undefined;
   return {
-    name: { index, name, replay: ["cli/simulate.ts", "--scenario", name] },
+    name: { index, name, replay: ["scripts/simulate.ts", "--scenario", name] },
     run: () => runScenario(found.scenario, { modules }).violation,
   };
 }

@@ -62,7 +62,7 @@ t.test("ZK20: an owner of the testnet pays only whom one transfer batch can name
 });
 
 t.test("ZK8, ZK13: on real processes the operator dies while it proves, and every owner exits", { skip }, async (t) => {
-  const args = ["cli/chaos.ts", "--scenario", "operator-gone"];
+  const args = ["scripts/chaos.ts", "--scenario", "operator-gone"];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd: PROJECT_ROOT, timeout: 360_000 });
   t.match(stdout + stderr, /20 transfers in \d proofs of \d+ ms, 4 exits, money conserved/);
 });
