@@ -2,12 +2,15 @@
 
 import type { Command } from "commander";
 import { fetchAssetCatalog } from "../client/catalog.ts";
-import type { AccountId, Balance, Client } from "../client/index.ts";
+import type { AccountId, Balance } from "../client/index.ts";
+import { objectOf } from "../client/json.ts";
+import type { Client } from "../client/modules/client.ts";
+import { callPath } from "../client/route_caller.ts";
 import { usageFailure } from "../command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../command/result.ts";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../command/sdk/client.ts";
 import { tryDeposits } from "../command/sdk/deposits.ts";
-import { rpcOf } from "../command/sdk/node_option.ts";
+import { baseUrlOf, REQUEST_DEADLINE_MS } from "../command/sdk/node_option.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../command/sdk/testnet_account.ts";
 
@@ -47,7 +50,8 @@ export function addBalance(parent: Command): void {
       };
     });
     const table = formatTable(balances.map(rowOf), { right: [0] });
-    const isTrader = (await rpcOf(options).subaccount({ owner: account, number: 0 })).ok;
+    const connection = { baseUrl: baseUrlOf(node), deadlineMs: REQUEST_DEADLINE_MS };
+    const isTrader = (await callPath(connection, `/v1/accounts/${account}/subaccounts/0`, { read: objectOf })).ok;
     const lines = isTrader ? [table, "Money that is deposited in the markets comes on top: see `sealstone spot orders`."] : [table];
     const { locked } = (await tryDeposits(client, account)) ?? {};
     const hasLocked = locked !== undefined && locked.rows > 0;

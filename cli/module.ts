@@ -3,7 +3,8 @@
 
 import { Command } from "commander";
 import { isNotFound, lacksRoute } from "../client/http.ts";
-import type { Client, TableClient } from "../client/index.ts";
+import type { TableClient } from "../client/index.ts";
+import type { Client } from "../client/modules/client.ts";
 import { createRouteCaller } from "../client/route_caller.ts";
 import { CommandFailure, usageFailure } from "../command/failure.ts";
 import { asksForHelp, wrapped } from "../command/options.ts";

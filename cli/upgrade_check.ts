@@ -1,6 +1,7 @@
 /** What `sealstone upgrade` asks a node about a plan: the names of its chain, and the plan's trial (UP12). */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { fetchAssetCatalog } from "../client/catalog.ts";
 import { createRouteCaller } from "../client/route_caller.ts";
 import { answered, baseUrlOf, type NodeChoice, rpcOf } from "../command/sdk/node_option.ts";
 import { LISTED_MODULES } from "../modules/list.ts";
@@ -47,15 +48,17 @@ export function findObstacle({ result, advice, trial }: PlanCheck): string | und
 }
 
 /** Throws CommandFailure. */
-export async function fetchPlanNames(choice: NodeChoice, { modules }: Pick<ModulesResponse, "modules">): Promise<PlanNames> {
-  const { feeAsset, assets, markets } = answered(await rpcOf(choice).catalog(), choice);
+export async function fetchPlanNames(choice: NodeChoice, list: Pick<ModulesResponse, "modules" | "configured">): Promise<PlanNames> {
+  const modules = [...list.modules, ...list.configured];
+  const { feeAsset, assets } = answered(await fetchAssetCatalog(rpcOf(choice).call), choice);
   const active = LISTED_MODULES.filter(({ api }) => modules.some(({ id, name }) => id === api.id && name === api.name));
   const parts = await Promise.all(active.map(({ commands }) => commands?.()));
+  const fetchMarkets = parts.find((part) => part?.commands.planMarkets !== undefined)?.commands.planMarkets;
   const fetchFeeds = parts.find((part) => part?.commands.planFeeds !== undefined)?.commands.planFeeds;
   return {
     feeAsset,
     assets: assets.flatMap(({ asset, symbol, decimals, isNamed }) => (isNamed ? { asset, symbol, decimals } : [])),
-    markets: markets.flatMap(({ market, symbol, series }) => (series === undefined && !symbol.includes(" ") ? { market, symbol } : [])),
+    markets: (await fetchMarkets?.(choice)) ?? [],
     feeds: fetchFeeds === undefined ? [] : await fetchFeeds(choice),
   };
 }

@@ -4,7 +4,6 @@ import { takeBack } from "./lent_buffer.ts";
 
 import "../types/blocks/bid.ts";
 import "../types/genesis.ts";
-import "../exchange/types/markets/market_proof.ts";
 import "../types/transactions/receipt_proof.ts";
 import "../types/message.ts";
 import "../types/modules/table_proof.ts";

@@ -1,9 +1,7 @@
-/** Streams a node's blocks, receipts, market events and commit certificates, in order, exactly once and without gaps. It uses a WebSocket
+/** Streams a node's blocks, receipts, commit certificates and the events of modules, in order, exactly once and without gaps. It uses a WebSocket
  *  if one works, and otherwise server-sent events. A broken connection resumes where it broke. Only the certificates can be verified; the
  *  rest is taken on trust. */
 
-import { type DepthChange, depthChangeOf, type MarketChange, marketChangeOf } from "../exchange/client/market_answers.ts";
-import { rankOfTrigger, type TriggerChange, triggerChange } from "../exchange/types/markets/trigger_change.ts";
 import type { AccountId, Height } from "../types/ids.ts";
 import { chainEvent } from "../types/rpc/events.ts";
 import { type Infer, select } from "../types/schema/index.ts";
@@ -35,24 +33,35 @@ export type ChainEvent =
   | Streamed<"block">
   /** `index` is the position in its block, and `code` 0 is success. */
   | (Streamed<"receipt"> & { readonly codeName: string })
-  /** `verifyFill` and `verifyMarketEvent` prove it without trust in the node. */
-  | MarketChange
-  /** From version 3 of margin on, in order with the market events. */
-  | TriggerChange
-  /** Continues a book of known height. A node keeps these for its latest blocks only. */
-  | DepthChange
   /** An encoded header and its commit or fast certificate, for `verify` of a light client. */
   | Streamed<"finality">
   /** The last event, for failures that a retry would not fix, such as a wrong address or password, or pruned blocks. */
   | { readonly type: "refused"; readonly failure: RpcFailure };
 
-export interface FollowEventsOptions {
+export interface ModuleEvent {
+  readonly type: string;
+  readonly height: number;
+}
+
+/** How to read the events that modules add to the stream. Within a height they come after the receipts. */
+export interface ModuleEvents<Event extends ModuleEvent> {
+  /** Undefined if it is none of them. `rank` is above -1, and rises in the order in which a node sends the events of a height. */
+  read(json: JsonObject): { readonly event: Event; readonly rank: number } | undefined;
+  /** OL12: for a filter whose events an order link has, the function that opens the link at its `url`. */
+  linkFor?(filter: EventFilter): ((url: string, from: Height) => Promise<EventConnection | undefined>) | undefined;
+}
+
+export interface EventFilter extends Omit<FollowEventsOptions, "baseUrl" | "types"> {
+  readonly types?: readonly string[] | undefined;
+}
+
+export interface FollowEventsOptions<Event extends ModuleEvent = never> {
   /** The node's address, as for `createRpc`. With `user:password@` no WebSocket is tried, since it cannot carry the header. */
   readonly baseUrl: string;
   /** Defaults to the next block. */
   readonly from?: Height | undefined;
   /** Defaults to blocks and receipts. */
-  readonly types?: readonly Exclude<ChainEvent["type"], "refused">[] | undefined;
+  readonly types?: readonly Exclude<(ChainEvent | Event)["type"], "refused">[] | undefined;
   /** Limits receipts to transactions that this account sent or that name it, and market events to its orders. */
   readonly account?: AccountId | undefined;
   /** Limits market events to this market. */
@@ -77,12 +86,6 @@ const HEARTBEAT_MS_MAX = 7_000;
 /** Far more than a node needs to call itself late, so that a wrong clock ends no stream. */
 const CLAIM_GRACE_MS = 20_000;
 
-/** Follows a node's event stream. Runs until the caller leaves the loop or aborts: `for await (const event of followEvents({ baseUrl }))
- *  …`. Never throws. */
-export function followEvents(options: FollowEventsOptions): AsyncGenerator<ChainEvent, void, undefined> {
-  return followEventsOf([{ baseUrl: options.baseUrl }], options);
-}
-
 export interface EventSource {
   readonly baseUrl: string;
   /** That of the chain, if it is known. */
@@ -94,12 +97,13 @@ export interface EventSource {
 }
 
 /** CL13: moves to the next source whenever a connection ends, and resumes there. It ends with "refused" when the last source has refused. */
-export async function* followEventsOf(
+export async function* followEventsOf<Event extends ModuleEvent = never>(
   given: readonly EventSource[],
-  options: Omit<FollowEventsOptions, "baseUrl">,
-): AsyncGenerator<ChainEvent, void, undefined> {
+  options: EventFilter,
+  ofModules?: ModuleEvents<Event>,
+): AsyncGenerator<ChainEvent | Event, void, undefined> {
   const { signal } = options;
-  const cursor = createCursor(options.from);
+  const cursor = createCursor(options.from, ofModules);
   const sources = given.map((source) => createSource(source, { options, cursor, hasOthers: given.length > 1 }));
   const isOfNoUse = (each: (typeof sources)[number]): boolean => each.isStalled() || each.isNoNode;
   let pauseMs = PAUSE_MS_MIN;
@@ -138,12 +142,12 @@ export function firstHeightOf(failure: RpcFailure | undefined): number {
 }
 
 /** Whether the node no longer has the next events. It keeps those of depth for its latest blocks only. */
-const hasMovedOn = (failure: RpcFailure, { types }: Pick<FollowEventsOptions, "types">): boolean =>
+const hasMovedOn = (failure: RpcFailure, { types }: EventFilter): boolean =>
   (failure.type === "refused" && failure.code === "pruned") || (nodeLacks({ ok: false, failure }) && types?.includes("depth") === true);
 
-interface Following {
-  readonly options: Omit<FollowEventsOptions, "baseUrl">;
-  readonly cursor: ReturnType<typeof createCursor>;
+interface Following<Event extends ModuleEvent = ModuleEvent> {
+  readonly options: EventFilter;
+  readonly cursor: ReturnType<typeof createCursor<Event>>;
   readonly hasOthers: boolean;
 }
 
@@ -153,7 +157,10 @@ interface Ended {
   readonly hasWorked: boolean;
 }
 
-function createSource({ baseUrl, check, openLink, heartbeatMs }: EventSource, { options, cursor, hasOthers }: Following) {
+function createSource<Event extends ModuleEvent>(
+  { baseUrl, check, openLink, heartbeatMs }: EventSource,
+  { options, cursor, hasOthers }: Following<Event>,
+) {
   const { signal } = options;
   const fetchLike: Fetch = options.fetch ?? runtimeFetch;
   const base = baseUrl.replace(/\/+$/, "").replace(/^ws(s?:)/i, "http$1");
@@ -170,7 +177,7 @@ function createSource({ baseUrl, check, openLink, heartbeatMs }: EventSource, { 
   async function* read(
     connection: EventConnection | undefined,
     { endsIfStalled }: { readonly endsIfStalled: boolean },
-  ): AsyncGenerator<ChainEvent, boolean, undefined> {
+  ): AsyncGenerator<ChainEvent | Event, boolean, undefined> {
     let hasWorked = false;
     const progress = new NodeProgress(Math.min(heartbeatMs ?? HEARTBEAT_MS_MAX, HEARTBEAT_MS_MAX));
     progress.note({ height: (cursor.next ?? 1) - 1 }, performance.now());
@@ -190,7 +197,7 @@ function createSource({ baseUrl, check, openLink, heartbeatMs }: EventSource, { 
 
   return {
     /** Yields the events of one connection. */
-    async *connect(): AsyncGenerator<ChainEvent, Ended, undefined> {
+    async *connect(): AsyncGenerator<ChainEvent | Event, Ended, undefined> {
       if (target === undefined || !isReachable(target, options)) return { failure: BAD_ADDRESS, hasWorked: false };
       canRefute = false;
       const failure = await check?.();
@@ -246,10 +253,9 @@ function isReachable({ url }: Target, options: Pick<FollowEventsOptions, "fetch"
 }
 
 /** On the event stream only a block event marks the end of each height. */
-const addsBlocks = ({ types, onHeight }: Omit<FollowEventsOptions, "baseUrl">): boolean =>
-  onHeight !== undefined && types?.includes("block") === false;
+const addsBlocks = ({ types, onHeight }: EventFilter): boolean => onHeight !== undefined && types?.includes("block") === false;
 
-function queryOf(options: Omit<FollowEventsOptions, "baseUrl">, from: Height): string {
+function queryOf(options: EventFilter, from: Height): string {
   const { types, account, market } = options;
   const query = new URLSearchParams({ from: String(from) });
   if (types !== undefined) query.set("types", [...types, ...(addsBlocks(options) ? ["block"] : [])].join());
@@ -268,7 +274,7 @@ async function nextHeight(fetchLike: Fetch, base: string, signal: AbortSignal | 
 }
 
 /** Tracks which events were yielded. A connection that breaks within a height resumes at its start, and the repeated events are dropped. */
-function createCursor(from: Height | undefined) {
+function createCursor<Event extends ModuleEvent>(from: Height | undefined, ofModules: ModuleEvents<Event> | undefined) {
   let last = { height: 0, order: 0 };
   const place = {
     next: from,
@@ -277,7 +283,7 @@ function createCursor(from: Height | undefined) {
     /** Whether any node has sent anything. */
     hasWorked: false,
     /** Undefined: the event was yielded before, or only reports the node's progress. */
-    take(json: JsonObject): ChainEvent | undefined {
+    take(json: JsonObject): ChainEvent | Event | undefined {
       place.hasWorked = true;
       const height = integerOf(json.height);
       if (height === undefined) return undefined;
@@ -285,8 +291,7 @@ function createCursor(from: Height | undefined) {
       if (json.type === "block" || json.type === "upTo") place.next = (height + 1) as Height;
       else if (place.next === undefined || height > place.next) place.next = height as Height;
       if (place.next !== before) place.movedMs = performance.now();
-      const event = eventOf(json);
-      const order = event === undefined ? 0 : orderOf(event);
+      const { event, order = 0 } = eventOf(json, ofModules) ?? {};
       if (event === undefined || height < last.height || (height === last.height && order <= last.order)) return undefined;
       last = { height, order };
       return event;
@@ -297,22 +302,18 @@ function createCursor(from: Height | undefined) {
 
 /** No block has as many transactions. */
 const AFTER_RECEIPTS = 2 ** 20;
-const AFTER_MARKETS = 2 ** 40;
+const AFTER_MODULES = 2 ** 40;
 
-/** Within its height. */
-function orderOf(event: ChainEvent): number {
-  if (event.type === "receipt") return event.index;
-  if (event.type === "trigger") return AFTER_RECEIPTS + rankOfTrigger(event);
-  if ("index" in event) return AFTER_RECEIPTS + event.index;
-  return event.type === "finality" ? AFTER_MARKETS : AFTER_MARKETS + 1;
-}
-
-function eventOf(json: JsonObject): ChainEvent | undefined {
-  const trigger = json.type === "trigger" ? triggerChange.read(json) : undefined;
-  if (trigger !== undefined) return { type: "trigger", ...trigger };
+/** `order` sorts the events of a height. */
+function eventOf<Event extends ModuleEvent>(
+  json: JsonObject,
+  ofModules: ModuleEvents<Event> | undefined,
+): { readonly event: ChainEvent | Event; readonly order: number } | undefined {
   const event = streamed.read(json);
-  if (event?.type === "receipt") return { ...event, codeName: event.codeName ?? `code ${event.code}` };
-  return event ?? marketChangeOf(json.type, json) ?? depthChangeOf(json);
+  if (event?.type === "receipt") return { event: { ...event, codeName: event.codeName ?? `code ${event.code}` }, order: event.index };
+  if (event !== undefined) return { event, order: event.type === "finality" ? AFTER_MODULES : AFTER_MODULES + 1 };
+  const read = ofModules?.read(json);
+  return read && { event: read.event, order: AFTER_RECEIPTS + read.rank };
 }
 
 export function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {

@@ -2,13 +2,13 @@
 
 import "./codecs.ts";
 
-import { pretradeRoute } from "../exchange/types/markets/pretrade_route.ts";
 import { gasRoute } from "../types/fees/gas_route.ts";
 import type { FeeQuote } from "../types/fees/routes.ts";
 import { GAS_KIND, type GasEstimate, gasForWork, gasSlot, SLOT_GAS_MAX } from "../types/fees/work.ts";
 import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import { orderWorkRoute } from "../types/markets/order_work.ts";
 import { isLongKind, LONG_KINDS } from "../types/modules/long_operation.ts";
 import { SEALED_OPERATIONS_MAX } from "../types/sealing/envelope.ts";
 import { buildTransaction, OPERATION_FLAG_LINKED, type Operation } from "../types/transactions/transaction.ts";
@@ -57,7 +57,7 @@ export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId): (ope
     const nowMs = performance.now();
     const kept = known.get(subaccount);
     if (kept !== undefined && nowMs < kept.untilMs) return kept.work;
-    const work = rpc.call(pretradeRoute, { account, subaccount }).then((answer) => (answer.ok && answer.value.orderWork) || 0);
+    const work = rpc.call(orderWorkRoute, { account, subaccount }).then((answer) => (answer.ok && answer.value.orderWork) || 0);
     known.set(subaccount, { untilMs: nowMs + ORDER_WORK_MS, work });
     return work;
   }

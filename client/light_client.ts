@@ -5,7 +5,6 @@
 import "./codecs.ts";
 
 import { bodyRootOf, hashTransaction } from "../crypto/hashes.ts";
-import { type ProvenReceipt, verifyReceipt } from "../exchange/client/market_proof.ts";
 import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../types/blocks/block.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TransactionHash } from "../types/ids.ts";
 import { NOT_FINAL_MESSAGE } from "../types/rpc/transactions.ts";
@@ -20,6 +19,7 @@ import { createHeaderProver, type ProveHeader } from "./final_headers.ts";
 import { validatorsOf } from "./genesis.ts";
 import { nodeLacks, type RpcFailure } from "./http.ts";
 import { type KeyProofFlaw, verifyKeyProof } from "./key_proof.ts";
+import { type ProvenReceipt, verifyReceipt } from "./receipt_proof.ts";
 import type { Rpc } from "./rpc.ts";
 import { rememberingBls } from "./runtime_bls.ts";
 import {

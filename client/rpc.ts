@@ -1,7 +1,6 @@
 /** The RPC of one node, a validator's or a builder's. Every call resolves to its value or to a failure, and none is retried (CL5). */
 
 import "./codecs.ts";
-import { createMarketRpc, type MarketRpc } from "../exchange/client/market_rpc.ts";
 import { type ForecastResponse, type ForecastSeries, forecastRoute } from "../types/fees/forecast.ts";
 import { type FeeQuote, feesRoute } from "../types/fees/routes.ts";
 import type { AccountId, BundleId, Epoch, Height, TransactionHash } from "../types/ids.ts";
@@ -11,6 +10,7 @@ import { beatenRoute } from "../types/rpc/beaten.ts";
 import { builderRoute, bundleRoute, submitBundleRoute } from "../types/rpc/bundles.ts";
 import { accountRoute, blockRoute, certificateRoute, genesisRoute } from "../types/rpc/chain.ts";
 import type { Progress } from "../types/rpc/progress.ts";
+import { resultProofRoute } from "../types/rpc/receipt_proof.ts";
 import type { ArgumentsOf, ResponseOf } from "../types/rpc/route.ts";
 import { sealingRoute } from "../types/rpc/sealing.ts";
 import { statusRoute } from "../types/rpc/status.ts";
@@ -20,8 +20,10 @@ import {
   type AccountStatus,
   acceptedOf,
   accountStatusOf,
+  type CertifiedAccount,
   type CertifiedBlock,
   certifiedBlockOf,
+  certifiedOf,
   type NodeStatus,
   nodeStatusOf,
   outcomesOf,
@@ -35,7 +37,6 @@ import {
 import { acceptedBundleOf, type BuilderAnswer, type BundleStatus, builderOf, bundleStatusOf } from "./bundle_answers.ts";
 import { encodeBundleRequest } from "./bundle_request.ts";
 import type { PreparedBundle } from "./bundles.ts";
-import { type Catalog, fetchCatalog } from "./catalog.ts";
 import { noteRules } from "./chain_rules.ts";
 import { type GenesisAnswer, genesisAnswerOf } from "./genesis.ts";
 import { type HistoryPage, historyPageOf } from "./history.ts";
@@ -43,7 +44,7 @@ import type { Answer, RequestBody } from "./http.ts";
 import { objectOf } from "./json.ts";
 import { type LinkOffer, linkOffers } from "./links/offer.ts";
 import { handOutNonces } from "./nonces.ts";
-import { type CallRoute, callPath, createRouteCaller, type RpcOptions } from "./route_caller.ts";
+import { type CallRoute, createRouteCaller, type RpcOptions } from "./route_caller.ts";
 import { gatherSubmissions } from "./submissions.ts";
 
 export type { RpcOptions };
@@ -52,7 +53,15 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface Rpc extends MarketRpc {
+/** CL28: what a transaction has placed, and whose status a node sends along with the proof of the result. */
+export interface WantedOrder {
+  /** Makes the request for the proof, and takes the status from its response. */
+  fetchProof(call: CallRoute, query: ArgumentsOf<typeof resultProofRoute>, options: CallOptions): Promise<Answer<CertifiedAccount>>;
+  /** Drops the status, because the proof that it came with was not accepted. */
+  discard(): void;
+}
+
+export interface Rpc {
   /** Submits an encoded transaction, open or sealed. A rejection is a failure of type "refused" with the node's code. The
    *  submissions of one turn of the event loop share a request. */
   submit(bytes: Uint8Array, options?: CallOptions): Promise<Answer<TransactionHash>>;
@@ -73,8 +82,12 @@ export interface Rpc extends MarketRpc {
     query: { readonly account: AccountId; readonly before?: string | undefined; readonly count?: number | undefined },
     options?: CallOptions,
   ): Promise<Answer<HistoryPage>>;
-  /** All assets and markets with their symbols and decimals. */
-  catalog(options?: CallOptions): Promise<Answer<Catalog>>;
+  /** The proof for `verifyReceipt`. Fails with "busy" until the validators have certified a state that has the result, after waiting for
+   *  up to `waitMs`, which must be below the request's deadline. */
+  receiptProof(
+    hash: TransactionHash,
+    options?: CallOptions & { readonly waitMs?: number | undefined; readonly order?: WantedOrder | undefined },
+  ): Promise<Answer<CertifiedAccount>>;
   /** The prices of the next block and the advised offer, unverified. `costAt` turns them into a fee. */
   fees(options?: CallOptions): Promise<Answer<FeeQuote>>;
   /** The node's forecast of load, unverified. `series` defaults to "transaction". */
@@ -120,7 +133,6 @@ export function createRpc(options: RpcOptions): Rpc {
     return status;
   };
   const rpc: Rpc = {
-    ...createMarketRpc((path, read, { signal } = {}) => callPath(node, `/v1${path}`, { read, signal })),
     submit: gatherSubmissions({ one, many }),
     submitMany: many,
     transaction: (hash, { waitMs = 0, signal } = {}) =>
@@ -141,7 +153,10 @@ export function createRpc(options: RpcOptions): Rpc {
     },
     history: ({ account, before, count }, { signal } = {}) =>
       call(historyRoute, { id: account, before, count }, { read: historyPageOf, signal }),
-    catalog: (options) => fetchCatalog(call, options),
+    receiptProof(hash, { waitMs, order, signal } = {}) {
+      const query = { hash, waitMs, fast: 1 } as const;
+      return order?.fetchProof(call, query, { signal }) ?? call(resultProofRoute, query, { read: certifiedOf, signal });
+    },
     fees: ({ signal } = {}) => call(feesRoute, {}, { signal }),
     forecast: ({ series, signal } = {}) => call(forecastRoute, { series }, { signal }),
     call,

@@ -1,9 +1,9 @@
 /** CL25: the queue in which transactions without priority wait to be signed. */
 
-import { createOrderAges } from "../exchange/client/order_age.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
 import { createLimiter } from "./modules/limiter.ts";
 import { createNonceSpan } from "./nonces.ts";
+import { createOrderAges } from "./order_age.ts";
 import { isTrading } from "./sender_state.ts";
 
 interface QueueOptions<Result> {

@@ -15,12 +15,12 @@ import { useHold } from "./sending.ts";
 import { useStore } from "./store.ts";
 
 const OVERVIEW: Panel = { name: "Overview", group: undefined, pages: [""], show: (feed) => <Overview feed={feed} /> };
-const EXPLORER: Panel = {
+const explorerWith = (panels: readonly Panel[]): Panel => ({
   name: "Explorer",
   group: undefined,
   pages: EXPLORER_PAGES,
-  show: (feed, at) => <Explorer feed={feed} route={at} />,
-};
+  show: (feed, at) => <Explorer feed={feed} route={at} panels={panels} />,
+});
 const loadChaos = async () => ({ Page: (await import("./chaos/chaos.tsx")).Chaos });
 const CHAOS: Panel = {
   name: "Chaos",
@@ -40,7 +40,8 @@ export function App({ feed, panels }: { readonly feed: Feed; readonly panels: re
   useTitle(feed);
   useHold(troubleOf(useStore(feed.state).verdict));
   const ofTestnet = [...(feed.site.hasFaucet ? [FAUCET] : []), ...(feed.site.testnet === undefined ? [] : [CHAOS])];
-  const parts = [OVERVIEW, EXPLORER, ...useActivePanels(feed, panels), ...ofTestnet];
+  const active = useActivePanels(feed, panels);
+  const parts = [OVERVIEW, explorerWith(active), ...active, ...ofTestnet];
   const open = parts.find(({ pages }) => pages.includes(at.page)) ?? OVERVIEW;
   return (
     <>

@@ -6,7 +6,7 @@ import type { ResponseOf } from "../../types/rpc/route.ts";
 import { createRouteCaller } from "../route_caller.ts";
 import type { Feed } from "./feed/feed.ts";
 import { useStore } from "./store.ts";
-import { useCatalog } from "./use_catalog.ts";
+import { useAssets } from "./use_assets.ts";
 import { grouped, shortHash } from "./words.ts";
 
 /** The faucet responds when the transfer is executed, or gives up well within this time. */
@@ -16,7 +16,7 @@ type Outcome = ResponseOf<typeof faucetRoute> | { readonly failure: string } | "
 
 /** `account` fills the form. */
 export function Faucet({ feed, account }: { readonly feed: Feed; readonly account: string }) {
-  const catalog = useCatalog(feed.site.nodes[useStore(feed.state).viewpoint]);
+  const catalog = useAssets(feed.site.nodes[useStore(feed.state).viewpoint]);
   const [outcome, setOutcome] = useState<Outcome | undefined>(undefined);
   const onSubmit = (event: SubmitEvent): void => {
     event.preventDefault();

@@ -1,8 +1,10 @@
 /** One entry of the dashboard's navigation. A module adds one, or a list of them, by exporting `panel` from its `panel/index.tsx`. */
 
 import type { JsonObject } from "../json.ts";
+import type { CallRoute } from "../route_caller.ts";
 import type { Feed } from "./feed/feed.ts";
 import type { Route } from "./route.ts";
+import type { ModuleWording } from "./units.ts";
 
 /** The menus of the navigation, in their order. */
 export const PANEL_GROUPS = ["Trading", "Venue", "Network", "Apps", "Testnet"] as const;
@@ -16,4 +18,6 @@ export interface Panel {
   readonly show: (feed: Feed, route: Route) => preact.JSX.Element;
   /** Whether a node's `/v1/status` says that the chain has the module. Once true, the panel stays. Left out: the panel is always shown. */
   readonly isActive?: (status: JsonObject) => boolean;
+  /** How the explorer describes the module's operations, while the panel is shown. Undefined if the node does not respond. */
+  readonly fetchWording?: (call: CallRoute, signal: AbortSignal) => Promise<ModuleWording | undefined>;
 }

@@ -7,6 +7,7 @@ import "../codecs.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import type { ModuleApi, Named } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
+import type { ModuleEvent, ModuleEvents } from "../events.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { type ColdAmount, type ColdHoldings, type ColdOptions, cold, type ReviveOptions, revive } from "../rent/revival.ts";
@@ -29,7 +30,6 @@ import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet,
 import { chainOf, createEventMethod, createQueryMethod, createRead, createTableClient, type NodeRequest, readRpc } from "./reads.ts";
 import { createTransactions, type Transactions } from "./send.ts";
 import { type ClientOptions, createSession, type Session } from "./session.ts";
-import { provesTerms } from "./terms.ts";
 import { type WatchedEvent, type WatchOptions, watch } from "./watch.ts";
 
 /** The methods throw `ClientError`. The client holds no connection or timer between calls, so it needs no closing. */
@@ -55,16 +55,19 @@ export interface Client {
   /** Returns a proven height that includes every block that was final when it was called. Pass it to reads as `minHeight`. It costs the
    *  fee of one empty transaction, which waiting callers share. */
   barrier(options?: Pick<ReadOptions, "signal">): Promise<Height>;
-  /** Yields events in order and without gaps, until the loop is left or `signal` aborts. They are one node's word. */
-  watch(options?: WatchOptions): AsyncGenerator<WatchedEvent, void, undefined>;
+  /** Yields events in order and without gaps, until the loop is left or `signal` aborts. They are one node's word.
+   *  `ofModules` reads the types of events that not every chain has. */
+  watch<Event extends ModuleEvent = never>(
+    options?: WatchOptions<NoInfer<Event>>,
+    ofModules?: ModuleEvents<Event>,
+  ): AsyncGenerator<WatchedEvent | Event, void, undefined>;
   /** On a testnet: opens and funds an account. */
   faucet(options?: FaucetOptions): Promise<FaucetReceipt>;
   /** The number, symbol and decimals of an asset. Takes a symbol or a number; the default is the fee asset. */
   readonly asset: ResolveAsset;
   /** The chain id, and the genesis that hashes to it. */
   chain(): Promise<GenesisAnswer>;
-  /** Makes any request with failover, at a node that has executed this client's last transaction. The response is that node's word,
-   *  except for the terms in `rpc.catalog()`, which are proven (CL60). */
+  /** Makes any request with failover, at a node that has executed this client's last transaction. The response is that node's word. */
   read<Value>(request: NodeRequest<Value>, options?: ReadOptions): Promise<Value>;
   /** Returns this client with one more member, which has the name of the module or extension. */
   use<A extends ModuleApi>(api: A): this & { readonly [K in A["name"]]: ModuleClient<A> };
@@ -85,14 +88,20 @@ export function createClient(
 ): Client & { readonly account: AccountId };
 export function createClient(options?: ClientOptions): Client;
 export function createClient(options: ClientOptions = {}): Client {
+  return createClientWith(options, (methods) => methods);
+}
+
+/** For an entry point whose clients know more routes and events. `adapt` replaces methods, also for all that `use` adds. */
+export function createClientWith(options: ClientOptions, adapt: (methods: Omit<Client, "use">) => Omit<Client, "use">): Client {
   const session = createSession(options, (signal) => barrier(signal));
   const transactions = withJoinedOrders(createTransactions(session), session);
   const barrier = createBarrier({ send: transactions.send, deadlineMs: session.options.deadlineMs });
   const context = { session, transactions, resolveAsset: createAssetResolver(session) };
   const explained = { subject: "The transaction", resume: transactions.resume };
-  const methods: Omit<Client, "use"> = {
+  const methods = adapt({
     account: session.signer?.id,
-    provesTerms: provesTerms(session),
+    // CL16: a single node that has chosen the chain is trusted.
+    provesTerms: session.options.chainId !== undefined || session.nodes.inOrder().length > 1,
     pay: (payment) => pay(context, payment),
     balance: (query) => balance(context, query),
     deposits: (query) => deposits(context, query),
@@ -101,12 +110,12 @@ export function createClient(options: ClientOptions = {}): Client {
     send: async (operations, how) => receiptOrThrow(await transactions.send(operations, how), explained),
     resume: async (transaction, how) => receiptOrThrow(await transactions.resume(transaction, how), explained),
     barrier: async (how) => orThrow(await barrier(how?.signal), { what: "The barrier failed" }).height,
-    watch: (filter) => watch(session, filter),
+    watch: (filter, ofModules) => watch(session, filter, ofModules),
     faucet: (request) => faucet(context, request),
     asset: context.resolveAsset,
     chain: () => chainOf(session),
     read: (request, how) => readRpc(session, request, how),
-  };
+  });
 
   function membersOf(added: ModuleApi | ClientExtension): unknown {
     if (typeof added?.name !== "string") throw inputError("`use` takes the declaration of a module, or an extension { name, extend }.");

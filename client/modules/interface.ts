@@ -1,6 +1,5 @@
 /** The types of a module's client, computed from the module's declaration. */
 
-import type { WantedOrder } from "../../exchange/client/market_rpc.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { AccountId, Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
 import type { Fields, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
@@ -10,6 +9,7 @@ import type { Exposure } from "../exposure.ts";
 import type { FeeOptions } from "../fees.ts";
 import type { Part } from "../links/joining.ts";
 import type { PreparedTransaction } from "../open.ts";
+import type { WantedOrder } from "../rpc.ts";
 import type { Failure } from "./failures.ts";
 
 export interface WaitOptions {

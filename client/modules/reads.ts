@@ -15,7 +15,7 @@ import {
   tableRoutesOf,
 } from "../../types/rpc/module_routes.ts";
 import type { GenesisAnswer } from "../genesis.ts";
-import { type Answer, malformed } from "../http.ts";
+import type { Answer } from "../http.ts";
 import type { NodeLightClient } from "../light_client.ts";
 import type { CallRoute } from "../route_caller.ts";
 import { createRpc, type Rpc, type RpcOptions } from "../rpc.ts";
@@ -28,7 +28,6 @@ import type { Node } from "./nodes.ts";
 import { renewProgress } from "./progress.ts";
 import type { Session } from "./session.ts";
 import { verifyEntry } from "./table_proof.ts";
-import { checkTerms } from "./terms.ts";
 import { checkInput } from "./transactions.ts";
 
 /** Asks the nodes that run the module, until one succeeds with a state that is recent enough. */
@@ -52,10 +51,14 @@ export async function chainOf({ nodes }: Session): Promise<GenesisAnswer> {
 }
 
 /** What is asked of one node. `light` verifies its responses, and a proven state must include `minHeight`. After a failure the next node is asked. */
-export type NodeRequest<Value> = (rpc: Rpc, call: CallRoute, light: NodeLightClient, minHeight: number) => Promise<Answer<Value> | Failure>;
+export type NodeRequest<Value, Routes = Rpc> = (
+  rpc: Routes,
+  call: CallRoute,
+  light: NodeLightClient,
+  minHeight: number,
+) => Promise<Answer<Value> | Failure>;
 
-/** CL15: makes a request at a node that has executed `minHeight`. The terms in `rpc.catalog()` are proven (CL60). Throws
- *  ClientError. */
+/** CL15: makes a request at a node that has executed `minHeight`. Throws ClientError. */
 export async function readRpc<Value>(session: Session, request: NodeRequest<Value>, options: ReadOptions = {}): Promise<Value> {
   const result = await readCurrent(session, options, async (node, { minHeight, light }) => {
     const failure = node.progress.height < minHeight ? await renewProgress(node, options.signal) : undefined;
@@ -68,15 +71,8 @@ export async function readRpc<Value>(session: Session, request: NodeRequest<Valu
       node.connection.onProgress?.(progress, askedMs);
     };
     const plain = createRpc({ ...node.connection, onProgress });
-    let unproven: Failure | undefined;
-    const catalog: Rpc["catalog"] = async (how) => {
-      const listed = await plain.catalog(how);
-      unproven = listed.ok ? await checkTerms(session, listed.value, { ...node, call: plain.call, signal: how?.signal }) : undefined;
-      return unproven === undefined ? listed : malformed(unproven.advice);
-    };
-    const answer = await request({ ...plain, genesis: node.rpc.genesis, catalog }, plain.call, light, minHeight);
+    const answer = await request({ ...plain, genesis: node.rpc.genesis }, plain.call, light, minHeight);
     if (lowest < minHeight) return fail("behind");
-    if (!answer.ok && unproven !== undefined) return unproven;
     return answer.ok || "reason" in answer ? answer : unanswered(answer.failure);
   });
   return orThrow(result, { what: "The request failed" }).value;

@@ -57,7 +57,7 @@ export async function proveReported(
       return { ok: true, status, proven: "result" };
     }
     // A node whose proof fails is not believed about the order either.
-    order?.onStatus(undefined);
+    order?.discard();
   }
   return nodes.ask((each) => proveResult(each, transaction, signal), signal);
 }

@@ -1,7 +1,14 @@
 /** The client's event stream: `followEvents` over all nodes of the right chain. */
 
 import type { Height } from "../../types/ids.ts";
-import { type ChainEvent, type EventSource, type FollowEventsOptions, followEventsOf } from "../events.ts";
+import {
+  type ChainEvent,
+  type EventSource,
+  type FollowEventsOptions,
+  followEventsOf,
+  type ModuleEvent,
+  type ModuleEvents,
+} from "../events.ts";
 import { linkOffers } from "../links/offer.ts";
 import { linkUrlOf } from "../links/send.ts";
 import { orThrow } from "./errors.ts";
@@ -12,7 +19,8 @@ import { idOf, type Session } from "./session.ts";
 
 export type WatchedEvent = Exclude<ChainEvent, { readonly type: "refused" }>;
 
-export interface WatchOptions extends Pick<FollowEventsOptions, "types" | "market" | "onHeight" | "signal"> {
+export interface WatchOptions<Event extends ModuleEvent = never>
+  extends Pick<FollowEventsOptions<Event>, "types" | "market" | "onHeight" | "signal"> {
   /** Limits receipts to transactions that this account sent or that name it, and market events to its orders. */
   readonly account?: string | undefined;
   /** The first height. Default: the next block when the loop begins. */
@@ -20,34 +28,39 @@ export interface WatchOptions extends Pick<FollowEventsOptions, "types" | "marke
 }
 
 /** Throws ClientError if no node answers at the start, or if every node refuses the stream. Later outages are waited out. */
-export async function* watch(session: Session, options: WatchOptions = {}): AsyncGenerator<WatchedEvent, void, undefined> {
+export async function* watch<Event extends ModuleEvent = never>(
+  session: Session,
+  options: WatchOptions<Event> = {},
+  ofModules?: ModuleEvents<Event>,
+): AsyncGenerator<WatchedEvent | Event, void, undefined> {
   const account = options.account === undefined ? undefined : idOf(options.account, "account");
   const filter = { ...options, account, from: options.from as Height | undefined, fetch: session.options.fetch };
   const { heartbeatMs } = (await chainOf(session)).genesis.parameters;
   await session.checkProgress(options.signal);
-  const sources = session.nodes
-    .inOrder()
-    .map((endpoint) => ({ ...sourceOf(endpoint), heartbeatMs, openLink: linkOpenerOf(endpoint, filter) }));
-  for await (const event of followEventsOf(sources, filter))
-    yield event.type === "refused" ? orThrow<never>(unanswered(event.failure), { what: "The event stream ended" }) : event;
+  const sources = session.nodes.inOrder().map((endpoint) => ({
+    ...sourceOf(endpoint),
+    heartbeatMs,
+    openLink: linkOpenerOf(endpoint, ofModules?.linkFor?.(filter), options.signal),
+  }));
+  for await (const event of followEventsOf(sources, filter, ofModules))
+    yield isRefusal(event) ? orThrow<never>(unanswered(event.failure), { what: "The event stream ended" }) : event;
 }
 
-const ORDER_EVENT_TYPES = ["fill", "rested", "gone", "trigger"];
-
-/** OL12: an order link has the events of one account's orders, and no others. */
-function linkOpenerOf({ connect }: Endpoint, filter: Omit<FollowEventsOptions, "baseUrl">): EventSource["openLink"] {
-  const { account, types = [], signal } = filter;
-  if (account === undefined || types.length === 0 || !types.every((type) => ORDER_EVENT_TYPES.includes(type))) return undefined;
-  const wantsEachHeight = filter.onHeight !== undefined;
+function linkOpenerOf(
+  { connect }: Endpoint,
+  open: ReturnType<NonNullable<ModuleEvents<ModuleEvent>["linkFor"]>>,
+  signal: AbortSignal | undefined,
+): EventSource["openLink"] {
+  if (open === undefined) return undefined;
   return async (from) => {
     const node = await connect();
     const url = node.ok ? linkUrlOf(node.connection) : undefined;
     const status = node.ok && url !== undefined ? await node.rpc.status({ signal }) : undefined;
-    if (url === undefined || status?.ok !== true || !isOffered(node)) return undefined;
-    const loaded = await import("../links/events.ts").catch(() => undefined);
-    return signal?.aborted === true ? undefined : loaded?.openEventLink(url, from, { ...filter, account, types, wantsEachHeight });
+    return url === undefined || status?.ok !== true || !isOffered(node) ? undefined : open(url, from);
   };
 }
+
+const isRefusal = (event: ChainEvent | ModuleEvent): event is Exclude<ChainEvent, WatchedEvent> => event.type === "refused";
 
 const isOffered = (node: Node | Failure): boolean => node.ok && linkOffers.get(node.rpc.submit)?.chainId === node.chain.chainId;
 

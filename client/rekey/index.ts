@@ -4,13 +4,12 @@ import "../codecs.ts";
 
 import type { AccountId } from "../../types/ids.ts";
 import { rekey as api, keyChangeSigningBytes } from "../../types/modules/rekey.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import { type Client, type ClientExtension, createClient } from "../modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow } from "../modules/errors.ts";
-import type { OperationOptions, ReadOptions } from "../modules/interface.ts";
+import type { ModuleOperation, OperationOptions, ReadOptions } from "../modules/interface.ts";
 import { accountOf, idOf, type Session, signerOf } from "../modules/session.ts";
 import { type Signer, signatureOf } from "../signer.ts";
-import { endAgents, leavingOf, revocationsOf } from "./agents.ts";
-import { checkChange, keyEntriesOf, privateAccountsOf } from "./holdings.ts";
 import { UNREAD } from "./present_key.ts";
 
 /** Each key is given like `account` of `createClient`. */
@@ -58,15 +57,35 @@ export interface RekeyClient {
   accountOf(key: string, options?: ReadOptions): Promise<AccountKey & { readonly isRetired: boolean }>;
 }
 
-/** The extension that moves an account to a new key: `createClient(options).use(rekey)`. */
-export const rekey: ClientExtension<"rekey", RekeyClient> = {
+/** What other modules do with an account's key, which a change must end or carry over (AK6, AK13, AK14). All throw ClientError. */
+export interface KeyUses {
+  /** Refuses a change that would lock the owner out, or leave the old key in power. */
+  checkChange(client: Client, keys: Readonly<Record<"from" | "to", Signer>>, options: ReadOptions): Promise<void>;
+  privateAccountsOf(client: Client, owner: AccountId, options: ReadOptions): Promise<readonly unknown[]>;
+  /** What is sent along with the change. */
+  revocationsOf(
+    client: Client,
+    id: AccountId,
+    options: ReadOptions,
+  ): Promise<{ agents: readonly AccountId[]; operations: readonly Operation[] }>;
+  endAgents(client: Client, options?: ReadOptions): Promise<readonly AccountId[]>;
+  /** Operations that end the account's own roles. */
+  leavingOf(client: Client, id: AccountId, options: ReadOptions): Promise<readonly Operation[]>;
+  /** Operations that give the new key to the rollups with these numbers. */
+  keyEntriesOf(
+    client: Client & { readonly account: AccountId },
+    options: ReadOptions,
+  ): Promise<{ numbers: readonly number[]; operations: readonly ModuleOperation[] }>;
+}
+
+export const rekeyWith = (uses: KeyUses): ClientExtension<"rekey", RekeyClient> => ({
   name: "rekey",
   extend(client, session) {
     const raw = client.use(api).rekey;
     return {
-      change: (request, options) => change({ client, session }, request, options),
-      endAgents: (options) => endAgents(client, options),
-      hasPrivateAccounts: async (options = {}) => (await privateAccountsOf(client, accountOf(session, undefined), options)).length > 0,
+      change: (request, options) => change({ client, session, uses }, request, options),
+      endAgents: (options) => uses.endAgents(client, options),
+      hasPrivateAccounts: async (options = {}) => (await uses.privateAccountsOf(client, accountOf(session, undefined), options)).length > 0,
       async keyOf(options) {
         const account = accountOf(session, options?.account);
         return { account, key: orThrow(await raw.accounts.prove({ account }, options), UNREAD).value?.key ?? account };
@@ -78,10 +97,10 @@ export const rekey: ClientExtension<"rekey", RekeyClient> = {
       },
     };
   },
-};
+});
 
 async function change(
-  { client, session }: { readonly client: Client; readonly session: Session },
+  { client, session, uses }: { readonly client: Client; readonly session: Session; readonly uses: KeyUses },
   request: KeyChangeRequest,
   options: OperationOptions = {},
 ): Promise<ChangedKey> {
@@ -105,14 +124,14 @@ async function change(
     const { units, cold } = await client.balance({ account: key, signal });
     if (units !== 0n || cold !== undefined) throw inputError(api.errors.keyInUse.advice);
     const from = session.signer as Signer;
-    if (request.force !== true) await checkChange(client, { from, to: signer }, { signal });
+    if (request.force !== true) await uses.checkChange(client, { from, to: signer }, { signal });
     const message = new Uint8Array(keyChangeSigningBytes({ chainId, account, key }));
     const consent = new Uint8Array(await signatureOf(signer, message));
     const approver = payer === undefined ? secondKey : session.signer;
     const approval = approver === undefined ? new Uint8Array(0) : new Uint8Array(await signatureOf(approver, message));
     const operation = raw.operations.change({ account, key, consent, approval });
     if (payer !== undefined) return { height: (await clientFor(payer).send([operation], options)).height, agents: [] };
-    const { agents, operations } = await revocationsOf(client, account, { signal });
+    const { agents, operations } = await uses.revocationsOf(client, account, { signal });
     try {
       return { height: (await client.send([operation, ...operations], options)).height, agents };
     } catch (error) {
@@ -126,18 +145,18 @@ async function change(
   const before = orThrow(await raw.accounts.prove({ account }, { signal }), UNREAD);
   const { height, agents } = before.value?.key === key ? { height: before.height, agents: [] } : await send(next);
   const signer = { ...next, id: account, signingKey: key };
-  const rest = await endRemaining(clientFor(signer), { minHeight: height, signal });
+  const rest = await endRemaining(clientFor(signer), uses, { minHeight: height, signal });
   return { account, key, signer, endedAgents: [...agents, ...rest.agents], rollups: rest.rollups };
 }
 
 /** Ends the agents that a chain before revision 5 has left (AK6), and gives rollups the new key (AK13). Only after the change is the list
  *  of agents final, since the old key can add none. */
-async function endRemaining(client: Client & { readonly account: AccountId }, options: ReadOptions) {
+async function endRemaining(client: Client & { readonly account: AccountId }, uses: KeyUses, options: ReadOptions) {
   try {
-    const agents = await endAgents(client, options);
-    const leaving = await leavingOf(client, client.account, options);
+    const agents = await uses.endAgents(client, options);
+    const leaving = await uses.leavingOf(client, client.account, options);
     if (leaving.length > 0) await client.send(leaving, { sealed: false, signal: options.signal });
-    const { numbers, operations } = await keyEntriesOf(client, options);
+    const { numbers, operations } = await uses.keyEntriesOf(client, options);
     if (operations.length > 0) await client.send(operations, { atomic: false, sealed: false, signal: options.signal });
     return { agents, rollups: numbers };
   } catch (error) {

@@ -2,7 +2,8 @@
  *  signer, the exit codes and the choice between text and JSON are added here. */
 
 import type { Command } from "commander";
-import type { Client, Receipt } from "../../client/index.ts";
+import type { Receipt } from "../../client/index.ts";
+import type { Client } from "../../client/modules/client.ts";
 import { printResult } from "../result.ts";
 import { clientOf, sent } from "./client.ts";
 import { addFields, type CommonInput, type Fields, type InputOf, NODE, SIGNER } from "./command_input.ts";

@@ -58,6 +58,8 @@ export interface ModuleCommands {
   readonly planDraft?: ((choice: NodeChoice) => Promise<unknown>) | undefined;
   /** For the module that has price feeds: all that a plan can name. Undefined if they are not known. Throws CommandFailure. */
   readonly planFeeds?: ((choice: NodeChoice) => Promise<PlanNames["feeds"]>) | undefined;
+  /** The same for the module that has markets. */
+  readonly planMarkets?: ((choice: NodeChoice) => Promise<PlanNames["markets"]>) | undefined;
   /** Values for the parameters that the draft would leave null. */
   readonly planDefaults?: PlanDefaults | undefined;
 }

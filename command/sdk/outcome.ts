@@ -2,8 +2,9 @@
 
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ExecutedStatus, FollowResult, Rpc } from "../../client/index.ts";
+import type { ExecutedStatus, FollowResult } from "../../client/index.ts";
 import { followOffers, type Offers } from "../../client/offers.ts";
+import type { Rpc } from "../../client/rpc.ts";
 import { type CodeDescription, OPERATION_CODE_DESCRIPTIONS } from "../../types/transactions/result_codes.ts";
 import { CommandFailure, EXIT_CODES } from "../failure.ts";
 import { describeValue, type JsonChoice, printResult } from "../result.ts";

@@ -1,6 +1,6 @@
 /** The part of `sealstone account roles` for the roles that pay in ether. */
 
-import type { Client } from "../../client/index.ts";
+import type { Client } from "../../client/modules/client.ts";
 import { usageFailure } from "../../command/failure.ts";
 import { warn } from "../../command/sdk/outcome.ts";
 import { formatUnits } from "../../types/assets/units.ts";

@@ -1,7 +1,8 @@
 /** Runs `sealstone account roles`. Balances are proven, and payees come from the network's directory, the venue file and the genesis alone. */
 
-import { type AccountId, type Balance, type Client, openAccount, transfer } from "../../client/index.ts";
+import { type AccountId, type Balance, openAccount, transfer } from "../../client/index.ts";
 import { describeUnits } from "../../client/modules/assets.ts";
+import type { Client } from "../../client/modules/client.ts";
 import { usageFailure } from "../../command/failure.ts";
 import { formatTable, printResult } from "../../command/result.ts";
 import { clientOf, printable, sent } from "../../command/sdk/client.ts";

@@ -1,8 +1,8 @@
 /** What an order will cost, computed before it is sent by the ledger's own rules (X3, X11, X27). It loads no codec. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize, type TradedAsset } from "../../client/catalog.ts";
 import { type Decimal, InputError } from "../../client/units.ts";
 import type { BookLevel, Side } from "../../types/markets/terms.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize, type TradedAsset } from "./catalog.ts";
 
 /** CL61: a contract's mark or a spot market's last mean price, and how much worse a best price may be. Both are in ticks. */
 export interface ProvenPrice {

@@ -1,24 +1,20 @@
 /** Verifies market events and a subaccount's holdings without trusting the node: a final header commits to the state root, and a Merkle
  *  proof links them to it. The layout follows exchange/modules/markets/SPEC.md and is implemented here independently. */
 
-import "../../client/codecs.ts";
+import "./codecs.ts";
 
 import type { CertifiedAccount } from "../../client/answers.ts";
-import { type CertificateError, type ChainTrust, verifyHeader } from "../../client/certified_header.ts";
+import type { ChainTrust } from "../../client/certified_header.ts";
+import { climb, isInHistory, type ProvenState, type StateProofFlaw, verifyState, withLength } from "../../client/receipt_proof.ts";
 import { hashPair, sha256 } from "../../crypto/hashes.ts";
-import type { BlockHeader } from "../../types/blocks/block.ts";
 import { bytesEqual, fromHex } from "../../types/bytes.ts";
-import type { Codec } from "../../types/codec.ts";
-import type { TransactionHash } from "../../types/ids.ts";
 import { ORDER_OPTIONS } from "../../types/markets/market_operation.ts";
 import { HUB, SHARDS_MAX, STATE_FIELDS } from "../../types/markets/root_limits.ts";
 import type { SubaccountId } from "../../types/markets/terms.ts";
-import { receiptProofCodec } from "../../types/transactions/receipt_proof.ts";
 import { decodeMarketEvents, type FillParty, type MarketEvent } from "../types/markets/market_event.ts";
 import {
   HUB_PATH,
   MARKET_FIELDS,
-  type MarketEventProof,
   marketEventProofCodec,
   type OrderProof,
   orderProofCodec,
@@ -29,22 +25,11 @@ import {
 import type { OpenOrder, OrderFlags } from "../types/markets/markets.ts";
 import type { Fill, TradeParty } from "./market_answers.ts";
 
-/** notCertified: the node sent no certificate. wrongRoot: the proof does not lead to the header's root. wrongSubaccount: the proof is for
- *  another subaccount. incomplete: holdings are missing. otherEvent: the proven event differs from the reported one. */
-export type MarketProofFlaw =
-  | "notCertified"
-  | "malformedHeader"
-  | "malformedCertificate"
-  | CertificateError
-  | "malformedProof"
-  | "wrongRoot"
-  | "wrongSubaccount"
-  | "otherEvent"
-  | "incomplete";
+/** wrongSubaccount: the proof is for another subaccount. incomplete: holdings are missing. otherEvent: the proven event differs from the
+ *  reported one. */
+export type MarketProofFlaw = StateProofFlaw | "wrongSubaccount" | "otherEvent" | "incomplete";
 
-export type ProvenMarket<Value> =
-  | { readonly ok: true; readonly value: Value; readonly header: BlockHeader }
-  | { readonly ok: false; readonly reason: MarketProofFlaw };
+export type ProvenMarket<Value> = ProvenState<Value, MarketProofFlaw>;
 
 export interface ProvenEvent {
   readonly height: number;
@@ -52,10 +37,9 @@ export interface ProvenEvent {
   readonly event: MarketEvent;
 }
 
-export interface ProvenReceipt {
-  readonly height: number;
-  readonly code: number;
-  readonly operationCodes: readonly number[];
+interface ProvenSlot {
+  readonly slot: number;
+  readonly fromHeight?: number;
 }
 
 export interface ProvenHolding {
@@ -67,7 +51,7 @@ export interface ProvenHolding {
 
 /** Verifies the proof of a market event. `trust`: the chain id that you know, and the validators of the genesis that hashes to it. */
 export function verifyMarketEvent(shown: CertifiedAccount | undefined, trust: ChainTrust): ProvenMarket<ProvenEvent> {
-  return verify(shown, { trust, codec: marketEventProofCodec }, (proof, root) => {
+  return verifyState(shown, { trust, codec: marketEventProofCodec }, (proof, root) => {
     const { height, index, event, eventCount, receiptsRoot } = proof;
     const eventsRoot = withLength(climb(sha256(event), index, proof.eventSiblings), eventCount);
     if (!isInHistory(hashPair(eventsRoot, receiptsRoot), proof, root)) return "wrongRoot";
@@ -104,26 +88,30 @@ export function verifyHoldings(
   }: SubaccountId & { readonly shard?: number | undefined; readonly certified: CertifiedAccount | undefined },
   trust: ChainTrust,
 ): ProvenMarket<readonly ProvenHolding[]> {
-  return verify(certified, { trust, codec: subaccountProofCodec }, (proof, root) => {
-    const { holdings, holdingCount: count, holdingsSiblings: siblings } = proof;
-    if (shardOf(proof) !== shard) return "wrongSubaccount";
-    if (!holdings.every((leaf) => isInTable(leaf, { count, field: MARKET_FIELDS.holdings, siblings, shard }, root))) return "wrongRoot";
-    const error = findSubaccountError({ owner, number }, proof, root);
-    if (error !== undefined) return error;
-    const { record, slot } = proof.subaccount;
-    let next = uint32At(record, AT.holding);
-    for (const leaf of holdings) {
-      if (leaf.slot !== next || uint32At(leaf.record, 0) !== slot) return "incomplete";
-      next = uint32At(leaf.record, AT.next);
-    }
-    if (next !== 0) return "incomplete";
-    const shown = holdings.map(({ record: holding }) => ({
-      asset: uint32At(holding, AT.asset),
-      free: integerAt(holding, AT.free),
-      reserved: integerAt(holding, AT.reserved),
-    }));
-    return shown.sort((left, right) => left.asset - right.asset);
-  });
+  return verifyState<SubaccountProof, readonly ProvenHolding[], MarketProofFlaw>(
+    certified,
+    { trust, codec: subaccountProofCodec },
+    (proof, root) => {
+      const { holdings, holdingCount: count, holdingsSiblings: siblings } = proof;
+      if (shardOf(proof) !== shard) return "wrongSubaccount";
+      if (!holdings.every((leaf) => isInTable(leaf, { count, field: MARKET_FIELDS.holdings, siblings, shard }, root))) return "wrongRoot";
+      const error = findSubaccountError({ owner, number }, proof, root);
+      if (error !== undefined) return error;
+      const { record, slot } = proof.subaccount;
+      let next = uint32At(record, AT.holding);
+      for (const leaf of holdings) {
+        if (leaf.slot !== next || uint32At(leaf.record, 0) !== slot) return "incomplete";
+        next = uint32At(leaf.record, AT.next);
+      }
+      if (next !== 0) return "incomplete";
+      const shown = holdings.map(({ record: holding }) => ({
+        asset: uint32At(holding, AT.asset),
+        free: integerAt(holding, AT.free),
+        reserved: integerAt(holding, AT.reserved),
+      }));
+      return shown.sort((left, right) => left.asset - right.asset);
+    },
+  );
 }
 
 /** The slot that identifies a subaccount in events since it was opened. Earlier, the slot may have belonged to another. `certified` is as
@@ -133,29 +121,21 @@ export function verifyHoldings(
 export function verifySlot(
   { certified, height, ...id }: SubaccountId & { readonly certified: CertifiedAccount | undefined; readonly height?: number | undefined },
   trust: ChainTrust,
-): ProvenMarket<{ readonly slot: number; readonly fromHeight?: number }> {
-  const proven = verify(certified, { trust, codec: subaccountProofCodec }, (proof, root) => {
-    const { slot, record } = proof.subaccount;
-    if (shardOf(proof) !== HUB) return "wrongSubaccount";
-    const fromHeight = integerAt(record, AT.fromHeight);
-    return findSubaccountError(id, proof, root) ?? (fromHeight === 0 ? { slot } : { slot, fromHeight });
-  });
+): ProvenMarket<ProvenSlot> {
+  const proven = verifyState<SubaccountProof, ProvenSlot, MarketProofFlaw>(
+    certified,
+    { trust, codec: subaccountProofCodec },
+    (proof, root) => {
+      const { slot, record } = proof.subaccount;
+      if (shardOf(proof) !== HUB) return "wrongSubaccount";
+      const fromHeight = integerAt(record, AT.fromHeight);
+      return findSubaccountError(id, proof, root) ?? (fromHeight === 0 ? { slot } : { slot, fromHeight });
+    },
+  );
   if (!proven.ok || height === undefined) return proven;
   // A proof from before the event does not rule out that the subaccount was closed in between.
   const isOwn = height >= (proven.value.fromHeight ?? 0) && height <= proven.header.executedHeight;
   return isOwn ? proven : { ok: false, reason: "wrongSubaccount" };
-}
-
-/** Verifies a transaction's result, in any lane. `shown` is the response of `receiptProof`. A code for a used nonce does not rule out
- *  that the same transaction ran earlier. */
-export function verifyReceipt(hash: TransactionHash, shown: CertifiedAccount | undefined, trust: ChainTrust): ProvenMarket<ProvenReceipt> {
-  return verify(shown, { trust, codec: receiptProofCodec }, (proof, root) => {
-    const { height, code, operationCodes } = proof;
-    const outcome = sha256(Uint8Array.of(code & 0xff, code >>> 8, ...operationCodes));
-    const receiptsRoot = withLength(climb(hashPair(fromHex(hash), outcome), proof.index, proof.receiptSiblings), proof.receiptCount);
-    const isProven = isInHistory(hashPair(proof.eventsRoot, receiptsRoot), proof, root);
-    return isProven ? { height, code, operationCodes: [...operationCodes] } : "wrongRoot";
-  });
 }
 
 /** Verifies an order as it was in the book after the header's `executedHeight`. `shown` is the response of `orderProof`. */
@@ -164,7 +144,7 @@ export function verifyOpenOrder(
   shown: CertifiedAccount | undefined,
   trust: ChainTrust,
 ): ProvenMarket<OpenOrder & OrderFlags> {
-  return verify<OrderProof, OpenOrder & OrderFlags>(shown, { trust, codec: orderProofCodec }, (proof, root) => {
+  return verifyState<OrderProof, OpenOrder & OrderFlags, MarketProofFlaw>(shown, { trust, codec: orderProofCodec }, (proof, root) => {
     const { order, orderCount: count, ordersSiblings: siblings } = proof;
     if (!isInTable(order, { count, field: MARKET_FIELDS.orders, siblings, shard: shardOf(proof) }, root)) return "wrongRoot";
     const error = findSubaccountError(name, proof, root);
@@ -219,49 +199,11 @@ function isInTable(
   return leaf.slot < count && bytesEqual(climb(table, field + 8 * container, siblings), root);
 }
 
-function isInHistory(
-  entry: Uint8Array,
-  proof: Pick<MarketEventProof, "height" | "historyCount" | "historySiblings" | "stateSiblings">,
-  root: Uint8Array,
-): boolean {
-  const history = withLength(climb(entry, proof.height, proof.historySiblings), proof.historyCount);
-  return bytesEqual(climb(history, STATE_FIELDS.history, proof.stateSiblings), root);
-}
-
 /** Byte offsets of the fields of a subaccount record, then of a holding record. */
 const AT = { number: 32, holding: 36, fromHeight: 64, shard: 116, status: 124, asset: 4, next: 8, free: 32, reserved: 40 } as const;
 const ORDER_AT = { id: 4, market: 12, flags: 32, price: 36, size: 40, tillMs: 48, place: 56 } as const;
 const ORDER_FLAGS = { reduceOnly: 16, quote: 256 } as const;
 const OPEN = 1;
-
-function verify<Proof, Value extends object>(
-  shown: CertifiedAccount | undefined,
-  { trust, codec }: { readonly trust: ChainTrust; readonly codec: Codec<Proof> },
-  read: (proof: Proof, root: Uint8Array) => Value | MarketProofFlaw,
-): ProvenMarket<Value> {
-  const refuse = (reason: MarketProofFlaw): ProvenMarket<Value> => ({ ok: false, reason });
-  if (shown === undefined) return refuse("notCertified");
-  const header = verifyHeader(shown, trust);
-  if (typeof header === "string") return refuse(header);
-  const proof = codec.decode(shown.proof);
-  if (!proof.ok) return refuse("malformedProof");
-  const value = read(proof.value, fromHex(header.executedRoot));
-  return typeof value === "string" ? refuse(value) : { ok: true, value, header };
-}
-
-/** Hashes a node up its Merkle path. `position` is its index within its level. */
-function climb(node: Uint8Array, position: number, siblings: readonly Uint8Array[]): Uint8Array {
-  return siblings.reduce(
-    (root, sibling, level) => (Math.floor(position / 2 ** level) % 2 === 1 ? hashPair(sibling, root) : hashPair(root, sibling)),
-    node,
-  );
-}
-
-function withLength(root: Uint8Array, count: number): Uint8Array {
-  const length = new Uint8Array(32);
-  new DataView(length.buffer).setBigUint64(0, BigInt(count), true);
-  return hashPair(root, length);
-}
 
 function recordRoot(record: Uint8Array): Uint8Array {
   return hashPair(sha256(record.subarray(0, 64)), sha256(record.subarray(64, 128)));

@@ -3,10 +3,13 @@
 import type { CertifiedAccount } from "../../client/answers.ts";
 import type { Answer } from "../../client/http.ts";
 import { objectOf } from "../../client/json.ts";
-import type { AccountId, TransactionHash } from "../../types/ids.ts";
+import type { CallRoute } from "../../client/route_caller.ts";
+import { type CallOptions, createRpc as createClusterRpc, type Rpc, type RpcOptions, type WantedOrder } from "../../client/rpc.ts";
+import type { AccountId } from "../../types/ids.ts";
 import type { SubaccountId } from "../../types/markets/terms.ts";
-import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../../types/rpc/route.ts";
+import type { ArgumentsOf, ResponseOf, Route } from "../../types/rpc/route.ts";
 import * as routes from "../types/markets/routes.ts";
+import { type Catalog, fetchCatalog } from "./catalog.ts";
 import {
   type BookAnswer,
   bookOf,
@@ -27,25 +30,13 @@ import {
   type TickerAnswer,
 } from "./market_answers.ts";
 
-interface CallOptions {
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** CL28: an order whose status should come with the proof of its transaction. */
-export interface WantedOrder extends SubaccountId {
-  readonly id: number;
-  /** The status is not proven. It is undefined if the node sent none, as one of release 0.5.0 does. */
-  onStatus(status: OrderStatus | undefined): void;
-}
-
-interface ProofOptions extends CallOptions {
-  readonly waitMs?: number | undefined;
-  readonly order?: WantedOrder | undefined;
-}
+export type ExchangeRpc = Rpc & MarketRpc;
 
 /** A chain without markets refuses every call with the code "notFound". So does a node without history, for all but the newest state.
  *  A thing is absent only if the failure names it in `missing`. */
 export interface MarketRpc {
+  /** All assets and markets with their symbols and decimals. Unlike the others, it also works on a chain without markets. */
+  catalog(options?: CallOptions): Promise<Answer<Catalog>>;
   markets(options?: CallOptions): Promise<Answer<MarketList>>;
   /** `depth` is the number of price levels per side, 20 by default. */
   book(query: { readonly market: number; readonly depth?: number | undefined }, options?: CallOptions): Promise<Answer<BookAnswer>>;
@@ -80,41 +71,52 @@ export interface MarketRpc {
   /** The proof for `verifyMarketEvent`. Fails with "busy" for a few blocks, until the validators have certified a state that contains the
    *  event. */
   marketEvent(place: { readonly height: number; readonly index: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
-  /** The proof for `verifyReceipt`. Fails like `marketEvent`, after waiting for up to `waitMs`, which must be below the request's deadline. */
-  receiptProof(hash: TransactionHash, options?: ProofOptions): Promise<Answer<CertifiedAccount>>;
   /** The proof for `verifyOpenOrder`. Fails like `marketEvent`. */
   orderProof(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
 }
 
-/** `path` is what follows `/v1`. */
-type Get = <Value>(path: string, read: (json: unknown) => Value | undefined, options: CallOptions | undefined) => Promise<Answer<Value>>;
+/** Creates a typed client for one node's routes. It neither retries nor verifies. */
+export const createRpc = (options: RpcOptions): ExchangeRpc => withMarkets(createClusterRpc(options));
 
-const pathOf = <R extends Route>(route: R, given: ArgumentsOf<R>): string => urlOf(route, given).slice("/v1".length);
+/** Adds the methods of the markets that `rpc` lacks. */
+export const withMarkets = (rpc: Rpc): ExchangeRpc => ({ ...createMarketRpc(rpc.call), ...rpc });
 
-export function createMarketRpc(get: Get): MarketRpc {
+/** CL28: an order whose status should come with the proof of its transaction. The status is not proven, and undefined if there is none. */
+export const wantedOrder = (
+  { owner, number, id }: SubaccountId & { readonly id: number },
+  onStatus: (status: OrderStatus | undefined) => void,
+): WantedOrder => ({
+  fetchProof(call, query, { signal }) {
+    function read(json: unknown): CertifiedAccount | undefined {
+      onStatus(orderStatusOf(objectOf(json)?.order));
+      return marketProofOf(json);
+    }
+    return call(routes.receiptProofRoute, { ...query, account: owner, subaccount: number, order: id }, { read, signal });
+  },
+  discard: () => onStatus(undefined),
+});
+
+function createMarketRpc(call: CallRoute): MarketRpc {
+  const get = <R extends Route, Value>(
+    route: R,
+    given: ArgumentsOf<R>,
+    read: (json: unknown) => Value | undefined,
+    options?: CallOptions,
+  ) => call(route, given, { read, signal: options?.signal });
   return {
-    markets: (options) => get(pathOf(routes.marketsRoute, {}), marketListOf, options),
-    book: (query, options) => get(pathOf(routes.bookRoute, query), bookOf, options),
-    ticker: (query, options) => get(pathOf(routes.tickerRoute, query), routes.tickerRoute.response.read, options),
-    candles: (query, options) => get(pathOf(routes.candlesRoute, { ...query, before: query.beforeMs }), candlesOf, options),
-    subaccount: ({ owner, number }, options) => get(pathOf(routes.subaccountRoute, { id: owner, number, fast: 1 }), subaccountOf, options),
-    agent: (id, options) => get(pathOf(routes.agentRoute, { id }), routes.agentRoute.response.read, options),
-    order: ({ owner, number, id, from }, options) =>
-      get(pathOf(routes.orderRoute, { id: owner, number, order: id, from }), orderStatusOf, options),
-    fills: (query, options) => get(pathOf(routes.fillsRoute, { ...query, id: query.account }), fillsPageOf, options),
-    latestFills: ({ market }, options) => get(pathOf(routes.latestFillsRoute, { market }), latestFillsOf, options),
+    catalog: (options) => fetchCatalog(call, options),
+    markets: (options) => get(routes.marketsRoute, {}, marketListOf, options),
+    book: (query, options) => get(routes.bookRoute, query, bookOf, options),
+    ticker: (query, options) => get(routes.tickerRoute, query, routes.tickerRoute.response.read, options),
+    candles: (query, options) => get(routes.candlesRoute, { ...query, before: query.beforeMs }, candlesOf, options),
+    subaccount: ({ owner, number }, options) => get(routes.subaccountRoute, { id: owner, number, fast: 1 }, subaccountOf, options),
+    agent: (id, options) => get(routes.agentRoute, { id }, routes.agentRoute.response.read, options),
+    order: ({ owner, number, id, from }, options) => get(routes.orderRoute, { id: owner, number, order: id, from }, orderStatusOf, options),
+    fills: (query, options) => get(routes.fillsRoute, { ...query, id: query.account }, fillsPageOf, options),
+    latestFills: ({ market }, options) => get(routes.latestFillsRoute, { market }, latestFillsOf, options),
     marketEvent: ({ height, index }, options) =>
-      get(pathOf(routes.marketEventRoute, { place: `${height}.${index}`, fast: 1 }), marketProofOf, options),
-    receiptProof(hash, options) {
-      const { waitMs, order } = options ?? {};
-      const named = { account: order?.owner, subaccount: order?.number, order: order?.id };
-      function read(json: unknown): CertifiedAccount | undefined {
-        order?.onStatus(orderStatusOf(objectOf(json)?.order));
-        return marketProofOf(json);
-      }
-      return get(pathOf(routes.receiptProofRoute, { hash, waitMs, ...named, fast: 1 }), read, options);
-    },
+      get(routes.marketEventRoute, { place: `${height}.${index}`, fast: 1 }, marketProofOf, options),
     orderProof: ({ owner, number, id }, options) =>
-      get(pathOf(routes.orderProofRoute, { id: owner, number, order: id, fast: 1 }), marketProofOf, options),
+      get(routes.orderProofRoute, { id: owner, number, order: id, fast: 1 }, marketProofOf, options),
   };
 }

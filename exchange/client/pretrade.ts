@@ -1,7 +1,6 @@
 /** CL47: what is read before an order. No request here depends on the market, side, size or price of an encrypted one. */
 
 import { type Answer, isUnavailable, lacksRoute, orUndefined } from "../../client/http.ts";
-import type { Rpc } from "../../client/rpc.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { HUB } from "../../types/markets/root_limits.ts";
 import type { SubaccountId } from "../../types/markets/terms.ts";
@@ -11,6 +10,7 @@ import { pretradeRoute } from "../types/markets/pretrade_route.ts";
 import { marketsRoute } from "../types/markets/routes.ts";
 import { shardsRoute } from "../types/shards/routes.ts";
 import type { BookAnswer, SubaccountAnswer } from "./market_answers.ts";
+import type { ExchangeRpc } from "./market_rpc.ts";
 
 export interface PretradeQuery {
   /** The sender, and the number of its subaccount. Left out: only prices are read. */
@@ -33,7 +33,7 @@ export interface Pretrade extends Pick<Response, "height" | "lastMarket" | "hasS
 /** The first level of each side, with a size of 0: only its price is known. */
 export type BestPrices = Pick<BookAnswer, "bids" | "asks" | "mark" | "shard">;
 
-type Node = Pick<Rpc, "call" | "agent" | "subaccount" | "account">;
+type Node = Pick<ExchangeRpc, "call" | "agent" | "subaccount" | "account">;
 
 /** For this long a node that lacked the route is not asked for it again. */
 const EARLIER_MS = 60_000;

@@ -1,10 +1,10 @@
 /** CL60: reads assets, markets and marks out of the tables that a state root commits to. The layouts follow the modules' rules, and are
  *  implemented here independently, so that no client has to load their declarations. */
 
+import "./codecs.ts";
+
 import "../../client/codecs.ts";
 
-import type { Catalog } from "../../client/catalog.ts";
-import { catalogOfTerms } from "../../client/genesis_assets.ts";
 import { hashPair, sha256 } from "../../crypto/hashes.ts";
 import { SYMBOL_LENGTH_MAX } from "../../types/assets/symbols.ts";
 import { bytesEqual, fromHex } from "../../types/bytes.ts";
@@ -16,6 +16,8 @@ import type { ResponseOf } from "../../types/rpc/route.ts";
 import { type Field, type Infer, t } from "../../types/schema/index.ts";
 import { MARKET_FIELDS } from "../types/markets/market_proof.ts";
 import { MARKS_TABLES, type marksProofRoute, TERMS_TABLES, type termsProofRoute } from "../types/markets/terms_proof.ts";
+import type { Catalog } from "./catalog.ts";
+import { catalogOfTerms } from "./genesis_catalog.ts";
 import type { ProvenPrice } from "./market_preview.ts";
 
 export type TermsProof = ResponseOf<typeof termsProofRoute>;

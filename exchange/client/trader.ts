@@ -26,6 +26,7 @@ import { isLongKind } from "../../types/modules/long_operation.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { bestPriceFor, nearProven, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
+import { withMarkets } from "./market_rpc.ts";
 import { type MarksRead, readMarks, sharedRead } from "./marks.ts";
 import { type BestPrices, bestPricesIn, createPretradeReader } from "./pretrade.ts";
 import type { TradeProof } from "./trader_proof.ts";
@@ -94,7 +95,8 @@ const NO_MARKET: Answer<never> = {
 
 /** Creates a low-level trader, which signs, sends and follows the market operations of one account. */
 export function createTrader(options: TraderOptions): Trader {
-  const { rpc, deadlineMs = SEND_DEADLINE_MS } = options;
+  const { deadlineMs = SEND_DEADLINE_MS } = options;
+  const rpc = withMarkets(options.rpc);
   const light = createNodeLightClient(options, createChainKnowledge());
   const sender = createSender(options, light);
   const readPretrade = createPretradeReader();

@@ -1,9 +1,9 @@
 /** LG6: `venue.json`, which `sealstone site` writes and the customers' site reads. It comes from the same origin as the page's scripts, so
  *  the page trusts it, and takes none of it from a node. */
 
-import { type Catalog, isSettled, type MarketInfo } from "../../client/catalog.ts";
 import type { Checkpoint } from "../../client/validator_sets.ts";
 import type { ChainId } from "../../types/ids.ts";
+import { type Catalog, isSettled, type MarketInfo } from "./catalog.ts";
 
 export const VENUE_JSON = "venue.json";
 

@@ -73,7 +73,7 @@ const withoutDescriptions = {
   enforce: "pre",
   transform(code, id) {
     if (
-      !/\/(types\/(rpc\/\w+|\w+\/(history_)?routes|markets\/(pretrade_route|terms_proof)|fees\/(forecast|gas_route)|modules\/declaration_json)|wire\/((history_)?routes|query_outputs))\.ts$/.test(
+      !/\/(types\/(rpc\/\w+|\w+\/(history_)?routes|markets\/(pretrade_route|order_work|terms_proof)|fees\/(forecast|gas_route)|modules\/declaration_json)|wire\/((history_)?routes|query_outputs))\.ts$/.test(
         id,
       )
     )
@@ -224,7 +224,7 @@ const TRADING_PARTS = {
 /** The small files with which the worker checks tables, terms and fees, for the same reason. */
 const TABLE_PROOFS = {
   name: "table-proofs",
-  test: /\/(client\/(genesis_assets|terms_proof|floor_proof|modules\/(failures|served_declaration|table_proof))|crypto\/table_proof|types\/(assets\/symbols|markets\/terms_proof|modules\/(table_layout|versions)))\.ts$/,
+  test: /\/(client\/(genesis_catalog|terms_proof|floor_proof|modules\/(failures|served_declaration|table_proof))|crypto\/table_proof|types\/(assets\/symbols|markets\/terms_proof|modules\/(table_layout|versions)))\.ts$/,
 };
 
 /** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */

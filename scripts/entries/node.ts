@@ -1,8 +1,8 @@
 /** `sealstone/node`: runs a validator or a full node inside your program. */
 
 import type { ReplicaNetworkOptions } from "../../cli/replica_network.ts";
-import type { Client } from "../../client/modules/client.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
+import type { Client } from "../../exchange/client/client.ts";
 import type { HostedNode } from "../../node/embedded/host.ts";
 import type { EmbeddedOptions } from "../../node/embedded/interface.ts";
 import { requireSupportedPlatform } from "../../node/operator/platform.ts";
@@ -28,16 +28,13 @@ export interface EmbeddedNode extends HostedNode, AsyncDisposable {
 export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
   // The rest does not load on an unsupported platform.
   await requireSupportedPlatform();
-  const [{ hostNode }, { createClient }] = await Promise.all([
-    import("../../node/embedded/host.ts"),
-    import("../../client/modules/client.ts"),
-  ]);
+  const [{ hostNode }, { createNodeClient }] = await Promise.all([import("../../node/embedded/host.ts"), import("./node_client.ts")]);
   const { account, ...ofNode } = { ...options };
   // A wrong account is refused before the node starts. Creating a client makes no request.
-  createClient({ account });
+  createNodeClient({ account });
   const node = await hostNode(ofNode);
   // The program's own node is trusted, so its client needs no checkpoint, however old the chain is (EN5).
-  const client = createClient({ url: node.url, chainId: node.chainId, checkpoint: "genesis", account });
+  const client = createNodeClient({ url: node.url, chainId: node.chainId, checkpoint: "genesis", account });
   return { ...node, client, [Symbol.asyncDispose]: node.stop };
 }
 

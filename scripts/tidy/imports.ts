@@ -81,7 +81,12 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
 const MODULE_IMPORTERS = ["replicate", "integrations", "integrations/indexer", "cli", "scripts", "test"];
 /** The SDK's index exports the modules' clients. The markets' client names expired series from the events of options. A change of keys
  *  looks into the modules that use an account's key, on whichever of them a chain has. */
-const SDK_IMPORTERS = ["client/index.ts", "exchange/client/markets/expired_series.ts", "client/rekey/holdings.ts"];
+const SDK_IMPORTERS = [
+  "client/index.ts",
+  "exchange/client/index.ts",
+  "exchange/client/markets/expired_series.ts",
+  "exchange/client/rekey/holdings.ts",
+];
 /** Outside `exchange/`, only these import it: the package's entries, the programs, the lists of modules, commands and benchmarks, and tests. */
 const ENTRY_POINTS =
   /^(client\/index|modules\/(index|list|entry|exchange)|cli\/commands|scripts\/((entries|programs)\/)?\w+|scripts\/(bench\/(main|components|against)|docs\/reference\/index|vectors\/sources))\.ts$|(^|\/)test\//;

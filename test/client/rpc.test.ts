@@ -5,8 +5,8 @@ import { canRetry, orUndefined, type RpcFailure, refusalOf } from "../../client/
 import { accountFromSeed } from "../../client/keys.ts";
 import { signOpen } from "../../client/open.ts";
 import { transfer } from "../../client/operations.ts";
-import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { createRpc, type ExchangeRpc } from "../../exchange/client/market_rpc.ts";
 import { Height, type TransactionHash } from "../../types/ids.ts";
 import { createFakeNode, type FakeNode, FEE_ASSET, json, sealingKey } from "./fake_node.ts";
 
@@ -16,7 +16,7 @@ if (account === undefined || other === undefined) throw new Error("32 bytes make
 const to = other.id;
 const HASH = "3d".repeat(32) as TransactionHash;
 
-function start(isGenerating = false): { readonly node: FakeNode; readonly rpc: Rpc } {
+function start(isGenerating = false): { readonly node: FakeNode; readonly rpc: ExchangeRpc } {
   const node = createFakeNode({ accounts: [account?.id ?? to, to], isGenerating });
   return { node, rpc: createRpc({ baseUrl: "http://node.test:1/", deadlineMs: 5_000, fetch: node.fetch }) };
 }

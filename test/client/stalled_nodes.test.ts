@@ -5,7 +5,7 @@ import t, { type Test } from "tap";
 import { followEventsOf } from "../../client/events.ts";
 import { cancelOrder, createRpc, createTrader, placeOrder, testnetAccount } from "../../client/index.ts";
 import { withJoinedOrders } from "../../client/modules/joined.ts";
-import { createOrderAges } from "../../exchange/client/order_age.ts";
+import { createOrderAges } from "../../client/order_age.ts";
 import { BTC } from "../../exchange/modules/margin/test/margin_fixture.ts";
 import { FAST, openVenue } from "../../exchange/test/integrations/ccxt/local_venue.ts";
 import { createNativeClient } from "../support/native_client.ts";

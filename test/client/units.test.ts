@@ -1,8 +1,9 @@
 /** Decimals and the catalog's lookups, and the preview of an order against what the ledger does with it. */
 
 import t from "tap";
-import { catalogOf, findAsset, findMarket, formatPrice, parsePrice, parseSize } from "../../client/catalog.ts";
+import { findAsset } from "../../client/catalog.ts";
 import { formatUnits, InputError, parseUnits } from "../../client/units.ts";
+import { catalogOf, findMarket, formatPrice, parsePrice, parseSize } from "../../exchange/client/catalog.ts";
 import { previewOrder } from "../../exchange/client/market_preview.ts";
 import { CASH, COIN, GRAINS, MARKET, MarketFixture, order, PARAMETERS } from "../../exchange/modules/markets/test/market_fixture.ts";
 import { ALICE, BOB, ISSUER } from "../ledger/ledger_fixture.ts";

@@ -3,6 +3,7 @@
 
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { fetchAssetCatalog } from "../../client/catalog.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { createSender } from "../../client/sender.ts";
 import { FAUCET_WAIT_MS } from "../../client/testnet.ts";
@@ -149,7 +150,7 @@ async function accessOf(
 ): Promise<TestnetAccess> {
   const common = { ...addresses, chainId: chainIdOf(genesis), accountsPath: join(directory, "accounts.json") };
   if (genesis.application === "null") return { ...common, accounts: [], funds: [] };
-  const catalog = await createRpc({ baseUrl: addresses.url, deadlineMs: REQUEST_DEADLINE_MS }).catalog();
+  const catalog = await fetchAssetCatalog(createRpc({ baseUrl: addresses.url, deadlineMs: REQUEST_DEADLINE_MS }).call);
   if (!catalog.ok) throw new CommandFailure("environment", `${addresses.url} does not list its assets (${catalog.failure.type})`);
   const amountOf = (asset: number): bigint =>
     [...genesis.balances, ...deferred].find((each) => each.asset === asset && each.account === devAccounts[0]?.account)?.amount ?? 0n;

@@ -2,7 +2,7 @@
  *
  *  TN23 One request gives a bounded amount, and only a bounded number of requests are open at a time. */
 
-import { type AssetInfo, findAsset } from "../../client/catalog.ts";
+import { type AssetInfo, fetchAssetCatalog, findAsset } from "../../client/catalog.ts";
 import type { Answer } from "../../client/http.ts";
 import { openAccount, transfer } from "../../client/operations.ts";
 import type { Rpc } from "../../client/rpc.ts";
@@ -20,7 +20,7 @@ export interface FaucetOptions {
   readonly issuer: AccountId;
   /** TN42: an asset that a module issues, and that the faucet pays from its balance. */
   readonly held?: number | undefined;
-  readonly rpc: Pick<Rpc, "catalog" | "account" | "submit" | "transaction">;
+  readonly rpc: Pick<Rpc, "call" | "account" | "submit" | "transaction">;
   /** Signs as the issuer. */
   readonly sender: Pick<Sender, "prepare" | "follow">;
 }
@@ -64,7 +64,7 @@ export function createFaucet(options: FaucetOptions): Faucet {
 async function fund({ issuer, held, rpc, sender }: FaucetOptions, body: unknown): Promise<FaucetReceipt> {
   const { account, amount, asset } = readRequest(body);
   if (account === issuer) throw new InputError("this account is the faucet itself");
-  const catalog = answered(await rpc.catalog());
+  const catalog = answered(await fetchAssetCatalog(rpc.call));
   const own = catalog.assets.filter((each) => each.issuer === issuer || each.asset === held);
   const wanted = asset === undefined ? own : [findAsset(catalog, asset)];
   const foreign = wanted.find((each) => !own.includes(each));

@@ -2,10 +2,10 @@
 
 import { useState } from "preact/hooks";
 import type { AccountId } from "../../../types/ids.ts";
-import type { AssetInfo, Catalog } from "../../catalog.ts";
+import type { AssetCatalog, AssetInfo } from "../../catalog.ts";
 import { useProof } from "../proof/prove.ts";
 import { Seal } from "../proof/seal.tsx";
-import { type Units, unitsOf } from "../units.ts";
+import type { Units } from "../units.ts";
 import { amountText, countOf, momentText, numberText, shortHash } from "../words.ts";
 import { Deposits } from "./deposits.tsx";
 import { Facts, Nothing } from "./facts.tsx";
@@ -28,14 +28,14 @@ export function AccountPage({
   node,
   account,
   catalog,
+  units,
   hasFaucet,
-}: AccountProps & { readonly catalog: Catalog; readonly hasFaucet: boolean }) {
+}: AccountProps & { readonly catalog: AssetCatalog; readonly units: Units; readonly hasFaucet: boolean }) {
   const { feeAsset } = catalog;
   const [count, setCount] = useState(ASSETS_AT_ONCE);
   const shown = useResponse(accountUrl(node, account, feeAsset), accountOf, EVERY_MS);
   if (!shown) return <Nothing answer={shown} what="such account" />;
   const assets = catalog.assets.toSorted((left, right) => Number(right.asset === feeAsset) - Number(left.asset === feeAsset));
-  const units = unitsOf(catalog);
   return (
     <>
       <section class="panel">

@@ -1,12 +1,14 @@
 /** The explorer: search by height, hash or account, and the latest blocks. */
 
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { ask } from "../ask.ts";
 import type { Feed } from "../feed/feed.ts";
+import type { Panel } from "../panel.ts";
 import type { Route } from "../route.ts";
 import { useStore } from "../store.ts";
-import { unitsOf } from "../units.ts";
-import { useCatalog } from "../use_catalog.ts";
+import { type ModuleWording, unitsOf } from "../units.ts";
+import { CATALOG_EVERY_MS, callerOf, useAssets } from "../use_assets.ts";
+import { watch } from "../watch.ts";
 import { AccountPage } from "./account.tsx";
 import { BlockPage } from "./block.tsx";
 import { LatestBlocks } from "./latest_blocks.tsx";
@@ -15,22 +17,39 @@ import { TransactionPage } from "./transaction.tsx";
 
 export const EXPLORER_PAGES = ["blocks", "block", "transaction", "account"] as const;
 
-export function Explorer({ feed, route }: { readonly feed: Feed; readonly route: Route }) {
+export function Explorer({ feed, route, panels }: { readonly feed: Feed; readonly route: Route; readonly panels: readonly Panel[] }) {
   const { viewpoint } = useStore(feed.state);
   const node = feed.site.nodes[viewpoint] ?? ".";
   const { page, name } = route;
-  const catalog = useCatalog(node);
+  const catalog = useAssets(node);
+  const wordings = useWordings(node, panels);
+  const units = catalog && unitsOf(catalog, wordings);
   return (
     <>
       <Search node={node} />
       {page === "blocks" && <LatestBlocks feed={feed} node={node} />}
-      {catalog && page === "block" && <BlockPage key={name} node={node} name={name} units={unitsOf(catalog)} />}
-      {catalog && page === "transaction" && <TransactionPage key={name} feed={feed} node={node} hash={name} units={unitsOf(catalog)} />}
-      {catalog && page === "account" && (
-        <AccountPage key={name} node={node} account={name} catalog={catalog} hasFaucet={feed.site.hasFaucet} />
+      {units && page === "block" && <BlockPage key={name} node={node} name={name} units={units} />}
+      {units && page === "transaction" && <TransactionPage key={name} feed={feed} node={node} hash={name} units={units} />}
+      {units && page === "account" && (
+        <AccountPage key={name} node={node} account={name} catalog={catalog} units={units} hasFaucet={feed.site.hasFaucet} />
       )}
     </>
   );
+}
+
+function useWordings(node: string, panels: readonly Panel[]): readonly ModuleWording[] {
+  const fetchers = panels.flatMap(({ fetchWording }) => fetchWording ?? []);
+  const [wordings, setWordings] = useState<readonly ModuleWording[]>([]);
+  useEffect(() => {
+    async function poll(signal: AbortSignal): Promise<boolean> {
+      const fetched = await Promise.all(fetchers.map((fetchWording) => fetchWording(callerOf(node), signal)));
+      if (!fetched.every((each) => each !== undefined)) return false;
+      setWordings(fetched);
+      return true;
+    }
+    return fetchers.length === 0 ? undefined : watch({ topics: [], onPushed: () => false, poll, everyMs: CATALOG_EVERY_MS });
+  }, [node, fetchers.length]);
+  return wordings;
 }
 
 function Search({ node }: { readonly node: string }) {

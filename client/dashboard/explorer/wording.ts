@@ -1,7 +1,6 @@
 /** Describes operations for people. Each has two wordings: a noun phrase that claims nothing, and a sentence in the past tense. Only
  *  `linesOf` chooses between them, and it takes the sentence only for the result code 0. */
 
-import { marketWordingOf } from "../../../exchange/client/dashboard/explorer/market_wording.ts";
 import type { Units } from "../units.ts";
 import { shortHash, type Wording } from "../words.ts";
 import { isCause, reasonOf } from "./reasons.ts";
@@ -59,7 +58,7 @@ export function wordingOf(operation: Operation, units: Units): Wording {
       return worded("Withdrawal of the builder's bond", "Withdrew the builder's bond");
     default: {
       const call = `${/^\d+$/.test(kind) ? `Operation ${kind}` : kind} ${terms ?? ""}`.trimEnd();
-      return marketWordingOf(operation, units) ?? worded(call, call);
+      return units.wordings.map((word) => word(operation)).find(Boolean) ?? worded(call, call);
     }
   }
 }

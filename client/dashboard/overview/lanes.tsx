@@ -4,13 +4,13 @@ import type { Feed } from "../feed/feed.ts";
 import { type Durations, quantileMs } from "../feed/node_status.ts";
 import { useStore } from "../store.ts";
 import { unitsOf } from "../units.ts";
-import { useCatalog } from "../use_catalog.ts";
+import { useAssets } from "../use_assets.ts";
 import { bytesText, countOf, msText, numberText, shortHash } from "../words.ts";
 
 export function Lanes({ feed }: { readonly feed: Feed }) {
   const { nodes, viewpoint } = useStore(feed.state);
   const status = nodes[viewpoint]?.status ?? nodes.find((node) => node.status !== undefined)?.status;
-  const catalog = useCatalog(status?.builders === undefined ? undefined : nodes[viewpoint]?.path);
+  const catalog = useAssets(status?.builders === undefined ? undefined : nodes[viewpoint]?.path);
   if (status === undefined) return null;
   const paidText = (paid: bigint): string => (catalog === undefined ? "…" : unitsOf(catalog).amountText(catalog.feeAsset, paid));
   const { pool, sealing, builders } = status;

@@ -1,9 +1,9 @@
 /** The messages between the page and the worker that checks proofs. */
 
-import type { MarketProofFlaw } from "../../../exchange/client/market_proof.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { AccountId, ChainId, Height, TransactionHash } from "../../../types/ids.ts";
 import type { LightFlaw, ProvenOutcome } from "../../light_client.ts";
+import type { StateProofFlaw } from "../../receipt_proof.ts";
 import type { Checkpoint } from "../../validator_sets.ts";
 
 export type Question =
@@ -26,7 +26,18 @@ export interface Values {
 
 export type Verdict<Value> =
   | { readonly ok: true; readonly value: Value; readonly header: BlockHeader }
-  | { readonly ok: false; readonly reason: LightFlaw | MarketProofFlaw | "unanswered" | "noProof" | "otherOwner" };
+  | {
+      readonly ok: false;
+      readonly reason:
+        | LightFlaw
+        | StateProofFlaw
+        | "wrongSubaccount"
+        | "otherEvent"
+        | "incomplete"
+        | "unanswered"
+        | "noProof"
+        | "otherOwner";
+    };
 
 export type Checked<Type extends Question["type"]> = Verdict<Values[Type]>;
 

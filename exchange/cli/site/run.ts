@@ -4,7 +4,6 @@ import { createHash } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import { resolve } from "node:path";
 import { clientCheckpoint } from "../../../cli/checkpoint.ts";
-import { isSettled } from "../../../client/catalog.ts";
 import { readCheckpoint } from "../../../client/modules/checkpoints.ts";
 import { usageFailure } from "../../../command/failure.ts";
 import { type JsonChoice, printResult } from "../../../command/result.ts";
@@ -17,7 +16,9 @@ import type { AccountId } from "../../../types/ids.ts";
 import { membersRoute } from "../../../types/members/routes.ts";
 import { statusRoute } from "../../../types/rpc/status.ts";
 import { select } from "../../../types/schema/index.ts";
+import { isSettled } from "../../client/catalog.ts";
 import { orUndefined } from "../../client/markets/context.ts";
+import { readMarkets } from "../../client/terms.ts";
 import type { VenueJson } from "../../client/venue_site.ts";
 import { custody } from "../../modules/custody/client/index.ts";
 import { readVenue } from "../../venue_file/read.ts";
@@ -87,7 +88,7 @@ export async function describeVenue(settings: Settings, choice: TrustChoice): Pr
   const { chainId, genesis } = await orFail(client.chain());
   const { finalHeight, modules = [] } = await fetchAs(choice, "status", statusSchema);
   if (finalHeight === 0) throw usageFailure("nothing is final there yet: start the validators first");
-  const catalog = await orFail(client.read((rpc) => rpc.catalog()));
+  const catalog = await orFail(readMarkets(client, (rpc) => rpc.catalog()));
   const markets = catalog.markets
     .filter((each) => !isSettled(each))
     .map(({ conditions: _, ...terms }) => ({ ...terms, bid: undefined, ask: undefined }));

@@ -3,11 +3,12 @@
 import { fetchModules } from "../../../cli/module.ts";
 import { fetchPlanNames } from "../../../cli/upgrade_check.ts";
 import { clientOf } from "../../../command/sdk/client.ts";
-import { answered, type NodeChoice, rpcOf } from "../../../command/sdk/node_option.ts";
+import { answered, type NodeChoice } from "../../../command/sdk/node_option.ts";
 import { warn } from "../../../command/sdk/outcome.ts";
 import { formatUnits, InputError } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { revision } from "../../../types/modules/revision.ts";
+import { marketRpcOf } from "../../command/sdk/catalog.ts";
 import { type RunningChain, versionOf } from "../../command/sdk/venue_changes.ts";
 import { contractsOf, feedsOf } from "../../modules/oracles/commands/venue_changes.ts";
 import { readState } from "../../modules/venue/client/views.ts";
@@ -29,7 +30,7 @@ export async function readChain({ node }: NodeChoice): Promise<GovernedChain> {
   const client = clientOf(choice);
   // First, so that an announcement that runs meanwhile is seen as waiting or as done, and never as missing.
   const keys = versionOf({ list }, venueApi) === 0 ? undefined : await readState(client);
-  const rpc = rpcOf(choice);
+  const rpc = marketRpcOf(choice);
   const [genesis, catalog, names] = await Promise.all([rpc.genesis(), rpc.catalog(), fetchPlanNames(choice, list)]);
   const announced = keys?.announcements ?? [];
   return { node, client, list, keys, announced, names, genesis: answered(genesis, choice).genesis, catalog: answered(catalog, choice) };

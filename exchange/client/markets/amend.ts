@@ -1,12 +1,12 @@
 /** X16: amending cancels an order and places it again under its id, in one transaction. X238: a smaller size alone only reduces it.
  *  Both fail if the order has traded meanwhile. */
 
-import { formatPrice, formatSize, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { checkKeys, inputError } from "../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../client/modules/interface.ts";
 import { ORDER_ID_MAX } from "../../types/markets/markets.ts";
 import { subaccountRoute } from "../../types/markets/routes.ts";
+import { formatPrice, formatSize, parsePrice, parseSize } from "../catalog.ts";
 import { cancelOrder } from "../market_operations.ts";
 import { decimalOf, type MarketsContext, type OfSubaccount, orUndefined, SEND_KEYS } from "./context.ts";
 import { featuresOf } from "./features.ts";

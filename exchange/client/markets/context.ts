@@ -1,7 +1,5 @@
 /** What the methods of `client.markets` share: the cached catalog, the subaccount that an account trades for, and sending. */
 
-import { type Catalog, findMarket, isSettled, type MarketInfo } from "../../../client/catalog.ts";
-import { fitsGenesis } from "../../../client/genesis_assets.ts";
 import { malformed, orUndefined } from "../../../client/http.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import type { Client } from "../../../client/modules/client.ts";
@@ -11,8 +9,11 @@ import { InputError } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../../types/markets/codes.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { type Catalog, findMarket, isSettled, type MarketInfo } from "../catalog.ts";
+import { fitsGenesis } from "../genesis_catalog.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import { type BestPrices, bestPricesIn, createPretradeReader, type Pretrade, type PretradeQuery } from "../pretrade.ts";
+import { readMarkets } from "../terms.ts";
 import { withExpiredSeries } from "./expired_series.ts";
 
 /** A symbol such as "ETH/USD" in any case, or the market's number. */
@@ -68,10 +69,16 @@ export class MarketsContext {
 
   async readCatalog(how?: ReadOptions): Promise<Catalog> {
     const { genesis } = await this.client.chain();
-    const catalog = await this.client.read(async (rpc) => {
-      const answer = await rpc.catalog();
-      return !answer.ok || fitsGenesis(answer.value, genesis) ? answer : malformed("its list of assets or markets contradicts the genesis");
-    }, how);
+    const catalog = await readMarkets(
+      this.client,
+      async (rpc) => {
+        const answer = await rpc.catalog();
+        return !answer.ok || fitsGenesis(answer.value, genesis)
+          ? answer
+          : malformed("its list of assets or markets contradicts the genesis");
+      },
+      how,
+    );
     this.#catalog = catalog;
     this.#lastMarket = catalog.markets.at(-1)?.market ?? 0;
     this.#catalogMs = performance.now();
@@ -192,7 +199,7 @@ export class MarketsContext {
 
   /** Reads the catalog again if the chain has a new market, whichever market the caller means. */
   async #readPretrade(query: PretradeQuery, how?: ReadOptions): Promise<Pretrade> {
-    const state = await this.client.read((rpc) => this.#askPretrade(rpc, query), how);
+    const state = await readMarkets(this.client, (rpc) => this.#askPretrade(rpc, query), how);
     if (this.#catalog === undefined) return state;
     const mayBeOlder = this.#renewing !== undefined;
     if (state.lastMarket !== this.#lastMarket) await this.#renewCatalog(how);
@@ -214,7 +221,7 @@ export class MarketsContext {
   /** X10: the subaccount for which the account's orders count. For an agent that is the one that it serves. */
   async tradedFor(given: OfSubaccount & { readonly market?: MarketName | undefined }, how?: ReadOptions): Promise<SubaccountId> {
     const own = this.own(given);
-    const agent = await this.client.read(async (rpc) => orUndefined(await rpc.agent(own.owner)), how);
+    const agent = await readMarkets(this.client, async (rpc) => orUndefined(await rpc.agent(own.owner)), how);
     return agent?.serves ?? own;
   }
 
@@ -236,7 +243,7 @@ export class MarketsContext {
 
   /** Undefined if it is not open. */
   subaccount(id: SubaccountId, how?: ReadOptions): Promise<SubaccountAnswer | undefined> {
-    return this.client.read(async (rpc) => orUndefined(await rpc.subaccount(id)), how);
+    return readMarkets(this.client, async (rpc) => orUndefined(await rpc.subaccount(id)), how);
   }
 
   /** Sends the operations atomically. They are not sealed unless `options` has the key `sealed`. */

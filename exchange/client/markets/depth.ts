@@ -1,10 +1,12 @@
 /** X61: keeps a copy of a book current from the depth stream, and reads the book again whenever the stream cannot continue the copy. */
 
-import type { MarketInfo } from "../../../client/catalog.ts";
 import { ClientError, checkKeys, inputError, show } from "../../../client/modules/errors.ts";
 import type { BookLevel } from "../../../types/markets/terms.ts";
 import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
+import type { MarketInfo } from "../catalog.ts";
+import { MARKET_EVENTS } from "../events.ts";
 import type { BookAnswer, DepthChange } from "../market_answers.ts";
+import { readMarkets } from "../terms.ts";
 import type { MarketName, MarketsContext } from "./context.ts";
 import { type BookView, bookViewOf } from "./views.ts";
 
@@ -66,11 +68,11 @@ async function* followMarket(
     yield bookViewOf(info, book);
   }
   for (let refusals = 0; !signal.aborted; ) {
-    const copy = new BookCopy(await client.read((rpc) => rpc.book({ market, depth: BOOK_DEPTH_MAX })), BOOK_DEPTH_MAX);
+    const copy = new BookCopy(await readMarkets(client, (rpc) => rpc.book({ market, depth: BOOK_DEPTH_MAX })), BOOK_DEPTH_MAX);
     yield* report(copy.top(depth) as BookAnswer);
     const startMs = Date.now();
     try {
-      for await (const event of client.watch({ types: ["depth"], market, from: copy.height + 1, signal })) {
+      for await (const event of client.watch({ types: ["depth"], market, from: copy.height + 1, signal }, MARKET_EVENTS)) {
         if (event.type !== "depth") continue;
         copy.apply(event);
         const top = copy.top(depth);

@@ -1,11 +1,11 @@
 /** X105: names for the series that have expired. The state forgets them, but an account's trades and notices still name their markets.
  *  The same holds for the market that a perpetual had before a change of tick (X274). */
 
-import { type Catalog, formatPrice, formatSize, isSettled, type MarketInfo, seriesOf } from "../../../client/catalog.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { unlessUnserved } from "../../../client/modules/errors.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { options as api } from "../../modules/options/api.ts";
+import { type Catalog, formatPrice, formatSize, isSettled, type MarketInfo, seriesOf } from "../catalog.ts";
 
 const UNREAD = "The terms of a settled market could not be read";
 

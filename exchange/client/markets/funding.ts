@@ -1,11 +1,12 @@
 /** Decides where a spot order's money comes from: the subaccount, its other shards (SH24), or a deposit. */
 
-import { formatAmount, type TradedAsset } from "../../../client/catalog.ts";
+import { formatAmount } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import type { ModuleOperation } from "../../../client/modules/interface.ts";
 import { HUB } from "../../../types/markets/root_limits.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import type { TradedAsset } from "../catalog.ts";
 import { deposit, openSubaccount } from "../market_operations.ts";
 import type { Pretrade } from "../pretrade.ts";
 import { gatheringOf, shardHoldingsOf, transferOf } from "../shards/holdings.ts";

@@ -1,10 +1,10 @@
 /** Reads the history of an account, its agents, and all tickers. All of it is one node's word (CL6). */
 
-import { findMarket, isSettled, type MarketInfo } from "../../../client/catalog.ts";
 import { checkKeys, inputError, show } from "../../../client/modules/errors.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { HEIGHT_MAX } from "../../../types/rpc/values.ts";
 import { agentsRoute, HISTORY_PAGE_MAX, orderHistoryRoute, tickersRoute, tradeHistoryRoute } from "../../types/markets/history_routes.ts";
+import { findMarket, isSettled, type MarketInfo } from "../catalog.ts";
 import { type MarketName, type MarketsContext, wholeNumberOf } from "./context.ts";
 import * as views from "./history_views.ts";
 import { type TickerView, tickerViewOf } from "./views.ts";

@@ -1,10 +1,10 @@
 /** The history of an account in symbols and decimals. It loads no declaration and no codec. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { AgentRights } from "../../../types/markets/terms.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import type { agentsRoute, OrderOrigin, orderHistoryRoute, tradeHistoryRoute } from "../../types/markets/history_routes.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../catalog.ts";
 import { type FillView, type OrderView, orderViewOf } from "./views.ts";
 
 /** The newest entry first. */

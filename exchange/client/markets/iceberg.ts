@@ -1,11 +1,12 @@
 /** X66: an order that shows only a part of its size. The state is public, so the rest stays with the client, which places the next slice
  *  when one is filled. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../../../client/modules/errors.ts";
 import type { Side, SubaccountId } from "../../../types/markets/terms.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../catalog.ts";
+import { MARKET_EVENTS } from "../events.ts";
 import type { OrderOwner } from "../market_answers.ts";
 import { decimalOf, type MarketName, type MarketsContext, type OfSubaccount } from "./context.ts";
 import { cancel, type OrderRequest, type OrderResult } from "./orders.ts";
@@ -113,7 +114,7 @@ async function* changesOf(
   else signal?.addEventListener("abort", onAbort, { once: true });
   try {
     const filter = { account: slice.owner, market: slice.market, from: slice.height, signal: watching.signal };
-    for await (const event of context.client.watch({ ...filter, types: ["fill", "gone"] })) {
+    for await (const event of context.client.watch({ ...filter, types: ["fill", "gone"] }, MARKET_EVENTS)) {
       if (event.type === "gone" && isSlice(event)) return yield { change: { why: event.why ?? "cancelled" }, isLast: true };
       const party = event.type === "fill" ? [event.buyer, event.seller].find(isSlice) : undefined;
       if (event.type !== "fill" || party === undefined) continue;

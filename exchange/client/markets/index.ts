@@ -1,14 +1,16 @@
 /** `createClient(…).use(markets)`: trading and running a venue in symbols and decimals. The methods throw ClientError. Receipts and the
  *  terms of assets and markets are proven (CL60). All else that is read is one node's word (CL6). */
 
-import { type AssetInfo, findMarket, findTradedAsset } from "../../../client/catalog.ts";
+import type { AssetCatalog, AssetInfo } from "../../../client/catalog.ts";
 import type { ClientExtension } from "../../../client/modules/client.ts";
 import type { OperationOptions, ProvableReceipt, Receipt } from "../../../client/modules/interface.ts";
 import { joinable } from "../../../client/modules/turns.ts";
 import type { MarketState, Side } from "../../../types/markets/terms.ts";
+import { findMarket, findTradedAsset } from "../catalog.ts";
 import type { CandleInterval } from "../market_answers.ts";
 import type { OrderPreview } from "../market_preview.ts";
 import { totalHoldingsOf } from "../shards/holdings.ts";
+import { readMarkets } from "../terms.ts";
 import { type Amendment, amend } from "./amend.ts";
 import { type CancelAfterRequest, type CancelAfterResult, cancelAfter } from "./cancel_after.ts";
 import { type MarketName, MarketsContext, type OfSubaccount, orUndefined } from "./context.ts";
@@ -22,6 +24,8 @@ import * as venue from "./venue.ts";
 import * as views from "./views.ts";
 
 export interface MarketsClient extends MarketsHistoryClient {
+  /** All assets of the ledger, also those that are not traded. */
+  assets(): Promise<AssetCatalog>;
   /** All markets with their terms and best prices. */
   list(): Promise<readonly views.MarketView[]>;
   /** Which of the trading features of revision 1 the chain has. */
@@ -114,22 +118,23 @@ export const markets: ClientExtension<"markets", MarketsClient> = {
   },
 };
 
-function marketReadsOf(context: MarketsContext): Pick<MarketsClient, "list" | "book" | "depth" | "ticker" | "candles"> {
+function marketReadsOf(context: MarketsContext): Pick<MarketsClient, "assets" | "list" | "book" | "depth" | "ticker" | "candles"> {
   const { client } = context;
   return {
+    assets: () => context.readCatalog().then(({ feeAsset, assets }) => ({ feeAsset, assets })),
     list: async () => (await context.readCatalog()).markets.map(views.marketViewOf),
     async book(name, { depth } = {}) {
       const market = await context.market(name);
-      return views.bookViewOf(market, await client.read((rpc) => rpc.book({ market: market.market, depth })));
+      return views.bookViewOf(market, await readMarkets(client, (rpc) => rpc.book({ market: market.market, depth })));
     },
     depth: (name, options) => followDepth(context, name, options),
     async ticker(name) {
       const market = await context.market(name);
-      return views.tickerViewOf(market, await client.read((rpc) => rpc.ticker(market)));
+      return views.tickerViewOf(market, await readMarkets(client, (rpc) => rpc.ticker(market)));
     },
     async candles(name, { span = "1m", count, beforeMs } = {}) {
       const market = await context.market(name);
-      const candles = await client.read((rpc) => rpc.candles({ market: market.market, span, count, beforeMs }));
+      const candles = await readMarkets(client, (rpc) => rpc.candles({ market: market.market, span, count, beforeMs }));
       return candles.map((candle) => views.candleViewOf(market, candle));
     },
   };
@@ -150,12 +155,12 @@ function accountReadsOf(context: MarketsContext): Pick<MarketsClient, "balances"
     },
     async order(id, options = {}) {
       const owner = await context.tradedFor(options);
-      const status = await client.read(async (rpc) => orUndefined(await rpc.order({ ...owner, id })));
+      const status = await readMarkets(client, async (rpc) => orUndefined(await rpc.order({ ...owner, id })));
       return status && context.lookUpPast([status.market], (catalog) => views.orderViewOf(findMarket(catalog, status.market), id, status));
     },
     async fills({ count } = {}) {
       const { owner } = await context.tradedFor({});
-      const { fills } = await client.read((rpc) => rpc.fills({ account: owner, count }));
+      const { fills } = await readMarkets(client, (rpc) => rpc.fills({ account: owner, count }));
       const named = fills.map(({ market }) => market);
       return context.lookUpPast(named, (catalog) => fills.map((each) => views.fillViewOf(findMarket(catalog, each.market), owner, each)));
     },

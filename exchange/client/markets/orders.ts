@@ -1,14 +1,5 @@
 /** Orders in decimals, and the deposits and withdrawals that go with them. */
 
-import {
-  findTradedAsset,
-  formatGrains,
-  formatPrice,
-  formatSize,
-  type MarketInfo,
-  parseGrains,
-  type TradedAsset,
-} from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../../../client/modules/errors.ts";
 import type {
@@ -28,10 +19,12 @@ import { HUB } from "../../../types/markets/root_limits.ts";
 import type { Side, SubaccountId } from "../../../types/markets/terms.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { ALL_MARKETS, isCancellableId, ORDER_ID_MAX } from "../../types/markets/markets.ts";
+import { findTradedAsset, formatGrains, formatPrice, formatSize, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
 import { cancelAllOrders, cancelOrder, openSubaccount, placeOrder, setOrderLimit, withdraw } from "../market_operations.ts";
 import { type OrderPreview, type ProvenPrice, previewOrder } from "../market_preview.ts";
 import type { BestPrices, Pretrade } from "../pretrade.ts";
 import { gatheringOf } from "../shards/holdings.ts";
+import { readMarkets } from "../terms.ts";
 import { cancelById, URGENT } from "./cancel.ts";
 import {
   decimalOf,
@@ -113,7 +106,7 @@ export async function preview(context: MarketsContext, terms: OrderTerms & { rea
   const held = context.client.account === undefined ? undefined : await context.subaccount(await context.tradedFor(terms));
   const market = await context.market(terms.market);
   requireSpot(market, terms.side);
-  const book = await context.client.read((rpc) => rpc.book({ market: market.market, depth: PREVIEW_DEPTH }));
+  const book = await readMarkets(context.client, (rpc) => rpc.book({ market: market.market, depth: PREVIEW_DEPTH }));
   return previewIn(market, { ...terms, held, book, proven: await provenPrice(context.client, market, terms) });
 }
 

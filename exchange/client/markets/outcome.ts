@@ -1,9 +1,11 @@
 /** CL28: what has become of an order whose transaction has succeeded. It is one node's word. */
 
-import type { MarketInfo } from "../../../client/catalog.ts";
 import type { OperationResult, Receipt } from "../../../client/modules/interface.ts";
 import type { Side, SubaccountId } from "../../../types/markets/terms.ts";
+import type { MarketInfo } from "../catalog.ts";
 import type { OrderStatus } from "../market_answers.ts";
+import { wantedOrder } from "../market_rpc.ts";
+import { readMarkets } from "../terms.ts";
 import { type MarketsContext, orUndefined } from "./context.ts";
 import { type OrderView, orderViewOf } from "./views.ts";
 
@@ -24,7 +26,9 @@ export async function outcomeOf(
   const { id, side } = order;
   for (let count = 0; count < INDEX_POLLING.countMax; count++) {
     // The order is placed, so a read that fails must not look like an order that failed.
-    const status = await client.read(async (rpc) => orUndefined(await rpc.order({ ...order, from: order.height }))).catch(() => null);
+    const status = await readMarkets(client, async (rpc) => orUndefined(await rpc.order({ ...order, from: order.height }))).catch(
+      () => null,
+    );
     if (status === null) break;
     if (status !== undefined && status.height >= order.height) return orderViewOf(market, id, status);
     await new Promise((resolve) => setTimeout(resolve, INDEX_POLLING.pauseMs));
@@ -50,5 +54,5 @@ export function followOutcome(context: MarketsContext, market: MarketInfo, order
     // Nobody awaits it if the report was false.
     void Promise.allSettled([early.outcome]);
   }
-  return { options: { order: { ...order, onStatus }, onReported }, after };
+  return { options: { order: wantedOrder(order, onStatus), onReported }, after };
 }

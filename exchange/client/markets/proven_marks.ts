@@ -1,7 +1,7 @@
 /** CL61: the proven prices behind a client's market orders. No request here names a market, and none is repeated because of one (CL47). */
 
-import type { MarketInfo } from "../../../client/catalog.ts";
 import type { Client } from "../../../client/modules/client.ts";
+import type { MarketInfo } from "../catalog.ts";
 import type { ProvenPrice } from "../market_preview.ts";
 import { readMarks, sharedRead } from "../marks.ts";
 import type { ProvenMarks } from "../terms_proof.ts";

@@ -7,6 +7,7 @@ import { rememberingBls } from "../../../client/runtime_bls.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
 import type { OpenOrder, OrderFlags } from "../../types/markets/markets.ts";
 import { verifyOpenOrder } from "../market_proof.ts";
+import { readMarkets } from "../terms.ts";
 import { notSent } from "./funding.ts";
 
 type Kept = Pick<OpenOrder, "side" | "price" | "tillMs"> & { readonly [Flag in keyof OrderFlags]?: boolean | undefined };
@@ -21,7 +22,7 @@ export async function provenOrder(
   name: SubaccountId & { readonly id: number },
   reported?: Kept,
 ): Promise<OpenOrder & OrderFlags> {
-  const order = await client.read<(OpenOrder & OrderFlags) | undefined>(async (rpc, _, light, minHeight) => {
+  const order = await readMarkets<(OpenOrder & OrderFlags) | undefined>(client, async (rpc, _, light, minHeight) => {
     const shown = await rpc.orderProof(name);
     if (!shown.ok && isNotFound(shown)) return { ok: true, value: undefined };
     if (!shown.ok) return shown.failure.type === "refused" && shown.failure.code === "busy" ? fail("notCertified") : shown;

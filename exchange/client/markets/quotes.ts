@@ -1,12 +1,12 @@
 /** X17: quotes in decimals. X22: a side that slid is sent again at once, so that an order which is cancelled in the next block does not keep
  *  it away from its price. */
 
-import { type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys } from "../../../client/modules/errors.ts";
 import type { OperationOptions, ProvableReceipt } from "../../../client/modules/interface.ts";
 import type { Side } from "../../../types/markets/terms.ts";
 import { ORDER_ID_MAX, QUOTE_LAYERS, quoteOfOrderId } from "../../types/markets/markets.ts";
+import { type MarketInfo, parsePrice, parseSize } from "../catalog.ts";
 import { quoteLayer } from "../market_operations.ts";
 import { decimalOf, type MarketName, type MarketsContext, type OfSubaccount, SEND_KEYS, wholeNumberOf } from "./context.ts";
 import { type OpenOrderView, openOrderViewOf } from "./views.ts";

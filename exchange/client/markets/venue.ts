@@ -1,6 +1,6 @@
 /** What the venue does: it creates and names assets, opens markets and sets their state (X13, SY3). */
 
-import { type AssetInfo, type Catalog, findAsset, findMarket } from "../../../client/catalog.ts";
+import { type AssetInfo, findAsset } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { checkKeys, inputError, show } from "../../../client/modules/errors.ts";
 import type { ModuleOperation, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
@@ -9,6 +9,7 @@ import { isSymbol, SYMBOL_RULE, symbols } from "../../../types/assets/symbols.ts
 import type { Admission, MarketParameters } from "../../../types/markets/parameters.ts";
 import { MARKET_STATES, type MarketState } from "../../../types/markets/terms.ts";
 import { planListings, quoteAdmissionOf } from "../../types/markets/listing.ts";
+import { type Catalog, findMarket } from "../catalog.ts";
 import { admitAsset, openMarket, setMarketState } from "../market_operations.ts";
 import { decimalOf, type MarketName, type MarketsContext, requireVersion2, SEND_KEYS, wholeNumberOf } from "./context.ts";
 import { type MarketView, marketViewOf } from "./views.ts";

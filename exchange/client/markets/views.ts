@@ -1,12 +1,12 @@
 /** The node's responses about markets in symbols and decimals. Prices and values are in the quote asset, sizes in the base asset, and times
  *  in ms since 1970. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import { formatPercent, formatSteps, stepOfDecimals } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { BookLevel, MarketState, Side } from "../../../types/markets/terms.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
 import { quoteOfOrderId } from "../../types/markets/markets.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo, type TradedAsset } from "../catalog.ts";
 import type { BookAnswer, Candle, Fill, OrderStatus, SubaccountAnswer, TickerAnswer } from "../market_answers.ts";
 
 interface OfMarket {

@@ -1,10 +1,10 @@
 /** SH6: moves a trader's free money along with the markets in which it has orders. */
 
-import { findMarket, formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import { pause } from "../../../client/events.ts";
 import { ClientError, checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../client/modules/interface.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { findMarket, formatGrains, type MarketInfo, type TradedAsset } from "../catalog.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
 import type { MarketName, MarketsContext, OfSubaccount } from "../markets/context.ts";
 import { shardHoldingsOf, transferOf } from "./holdings.ts";

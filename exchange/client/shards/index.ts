@@ -3,7 +3,6 @@
 
 import "../../../client/codecs.ts";
 
-import { findMarket, findTradedAsset, parseGrains } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import type { ClientExtension } from "../../../client/modules/client.ts";
 import { checkKeys, orThrow } from "../../../client/modules/errors.ts";
@@ -11,6 +10,7 @@ import type { ReadOptions, Receipt } from "../../../client/modules/interface.ts"
 import { idOf } from "../../../client/modules/session.ts";
 import { type ShardsResponse, shardsRoute } from "../../types/shards/routes.ts";
 import { shards as api, SHARDS_MAX } from "../../types/shards/shards.ts";
+import { findMarket, findTradedAsset, parseGrains } from "../catalog.ts";
 import { decimalOf, MarketsContext, type OfSubaccount, SEND_KEYS, wholeNumberOf } from "../markets/context.ts";
 import type { Movement } from "../markets/orders.ts";
 import { type HoldingView, holdingViewOf } from "../markets/views.ts";

@@ -5,11 +5,11 @@ import { type Catalog, findMarket } from "../../../client/index.ts";
 import { usageFailure } from "../../../command/failure.ts";
 import { integerOf } from "../../../command/options.ts";
 import { isForPeople, type JsonChoice, printResult } from "../../../command/result.ts";
-import { readCatalog } from "../../../command/sdk/catalog.ts";
 import type { NodeChoice } from "../../../command/sdk/node_option.ts";
 import { fromOption } from "../../../command/sdk/testnet_account.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import { ALL_MARKETS } from "../../types/markets/markets.ts";
+import { readCatalog } from "./catalog.ts";
 
 export interface Reading extends NodeChoice, JsonChoice {
   readonly raw?: true;

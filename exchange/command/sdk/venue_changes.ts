@@ -1,7 +1,6 @@
 /** UP15: how a module compares its part of a venue file with a running chain, for `sealstone upgrade plan --venue`. */
 
-import type { Catalog } from "../../../client/catalog.ts";
-import type { Client } from "../../../client/index.ts";
+import type { Client } from "../../../client/modules/client.ts";
 import { formatDuration } from "../../../command/duration.ts";
 import type { PlanNames } from "../../../node/config/plan_names.ts";
 import { type PlanForm, readableFieldsOf } from "../../../node/config/plan_values.ts";
@@ -11,6 +10,7 @@ import type { Genesis } from "../../../types/genesis.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import type { ModulesResponse } from "../../../types/rpc/module_routes.ts";
+import type { Catalog } from "../../client/catalog.ts";
 import type { Announced } from "../../types/venue/announcement.ts";
 import type { Venue, VenueModule, VenueProgram } from "../../venue_file/venue.ts";
 

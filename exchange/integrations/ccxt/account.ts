@@ -1,8 +1,8 @@
 /** Balances, positions and margin settings as CCXT's structures. */
 
-import { findTradedAsset, formatGrains, type MarketInfo } from "../../../client/catalog.ts";
 import { orThrow, show } from "../../../client/modules/errors.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { findTradedAsset, formatGrains, type MarketInfo } from "../../client/catalog.ts";
 import { holdingViewOf } from "../../client/markets/views.ts";
 import { totalHoldingsOf } from "../../client/shards/holdings.ts";
 import { setMode } from "../../modules/margin/client/accounts.ts";

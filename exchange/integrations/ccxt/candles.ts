@@ -1,8 +1,9 @@
 /** CCXT's OHLCV rows from the node's candles. Longer timeframes are merged from shorter ones. */
 
-import { formatPrice, formatSize } from "../../../client/catalog.ts";
 import { show } from "../../../client/modules/errors.ts";
+import { formatPrice, formatSize } from "../../client/catalog.ts";
 import type { Candle, CandleInterval, CandleSpan } from "../../client/market_answers.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { CANDLES_MAX } from "../../types/markets/routes.ts";
 import { type Connection, countOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";
@@ -32,8 +33,9 @@ export async function fetchOHLCV(
     throw new Refusal("BadRequest", `has no timeframe ${show(timeframe)}. It has ${TIMEFRAMES.join(", ")}.`);
   if (params.price !== undefined) throw new Refusal("NotSupported", "has candles of trades only.");
   const market = await connection.market(symbol);
-  const { timeMs } = await client.read((rpc) => rpc.book({ market: market.market, depth: 1 }));
-  const read: ReadCandles = (span, beforeMs, count) => client.read((rpc) => rpc.candles({ market: market.market, span, beforeMs, count }));
+  const { timeMs } = await readMarkets(client, (rpc) => rpc.book({ market: market.market, depth: 1 }));
+  const read: ReadCandles = (span, beforeMs, count) =>
+    readMarkets(client, (rpc) => rpc.candles({ market: market.market, span, beforeMs, count }));
   const wanted = {
     timeframe,
     sinceMs: countOf(since, "since"),

@@ -1,11 +1,11 @@
 /** The SDK client behind one instance of the exchange class, and how CCXT's symbols and account types map to markets and subaccounts. */
 
-import { type Catalog, findMarket, isSettled, type MarketInfo } from "../../../client/catalog.ts";
 import { parseId } from "../../../client/keys.ts";
 import { type Client, createClient } from "../../../client/modules/client.ts";
 import { ClientError, show } from "../../../client/modules/errors.ts";
 import type { ClientOptions } from "../../../client/modules/session.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { type Catalog, findMarket, isSettled, type MarketInfo } from "../../client/catalog.ts";
 import { URGENT } from "../../client/markets/cancel.ts";
 import { listedLate, MarketsContext } from "../../client/markets/context.ts";
 import { flagOf, MarginContext } from "../../modules/margin/client/context.ts";

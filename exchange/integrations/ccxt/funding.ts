@@ -1,8 +1,8 @@
 /** The history of funding rates and payments. Funding is paid every second, and the node sums it by hour. An entry has the time at which
  *  its hour ended. The present hour is left out, since a bot would count an entry that still grows twice. */
 
-import { formatGrains } from "../../../client/catalog.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { formatGrains } from "../../client/catalog.ts";
 import {
   contractHoursRoute,
   type FundingPayment,

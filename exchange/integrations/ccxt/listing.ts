@@ -1,8 +1,8 @@
 /** CL42: the markets behind CCXT's symbols. A new tick replaces a market, and its symbol then stands for both. */
 
-import { type Catalog, isSettled, type MarketInfo } from "../../../client/catalog.ts";
 import { nodeLacks } from "../../../client/http.ts";
 import { orThrow } from "../../../client/modules/errors.ts";
+import { type Catalog, isSettled, type MarketInfo } from "../../client/catalog.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
 
 /** `lot` and `sizeDecimals` are those of the old market. */

@@ -1,7 +1,8 @@
 /** Markets, currencies, books, tickers and funding rates as CCXT's structures. All of it is one node's word (CL6). */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo, type TradedAsset } from "../../client/catalog.ts";
 import { type BookView, bookViewOf, type LevelView, marketViewOf, tickerViewOf } from "../../client/markets/views.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { contractViewOf, type StoredContract } from "../../modules/margin/client/views.ts";
 import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
 import { type Connection, countOf, isOffered, typeOf } from "./connection.ts";
@@ -87,7 +88,7 @@ export async function fetchCurrencies({ exchange, markets }: Connection): Promis
 export async function fetchOrderBook(connection: Connection, symbol: string, limit?: number): Promise<Structure> {
   const market = await connection.market(symbol);
   const depth = depthOf(limit);
-  const book = await connection.client.read((rpc) => rpc.book({ market: market.market, depth }));
+  const book = await readMarkets(connection.client, (rpc) => rpc.book({ market: market.market, depth }));
   return bookOf(connection, symbol, bookViewOf(market, book));
 }
 
@@ -113,7 +114,10 @@ function bookOf({ exchange }: Connection, symbol: string, { bids, asks, height, 
 export async function fetchTicker(connection: Connection, symbol: string): Promise<Structure> {
   const { exchange, client, margin } = connection;
   const market = await connection.market(symbol);
-  const [ticker, contracts] = await Promise.all([client.read((rpc) => rpc.ticker(market)), market.isContract ? margin.contracts() : []]);
+  const [ticker, contracts] = await Promise.all([
+    readMarkets(client, (rpc) => rpc.ticker(market)),
+    market.isContract ? margin.contracts() : [],
+  ]);
   const info = tickerViewOf(market, ticker);
   const contract = contracts.find((each) => each.market === market.market);
   const mark = contract && contractViewOf(market, contract).mark;

@@ -1,10 +1,10 @@
 /** Creates and edits orders and triggers. Nothing is deposited: a bot trades with what its subaccount holds. */
 
-import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { atTurnEnd } from "../../../client/submissions.ts";
 import { InputError } from "../../../client/units.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../client/catalog.ts";
 import { previewOrder, priceBeyond } from "../../client/market_preview.ts";
 import { provenPrice } from "../../client/markets/proven_marks.ts";
 import { FOR_AMENDING, hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";

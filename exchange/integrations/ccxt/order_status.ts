@@ -1,8 +1,8 @@
 /** Reads orders and triggers through the order layer, and shows them as CCXT's order structure. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import { show } from "../../../client/modules/errors.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../../client/catalog.ts";
 import { flagOf } from "../../modules/margin/client/context.ts";
 import { listEnded, placedMsOf } from "../orders/history.ts";
 import type { Found } from "../orders/lookup.ts";

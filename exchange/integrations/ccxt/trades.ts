@@ -1,8 +1,9 @@
 /** The trades of a market and of the bot's own subaccounts, as CCXT's trade structure. */
 
-import { formatGrains, formatPrice, formatSize } from "../../../client/catalog.ts";
 import type { Side, SubaccountId } from "../../../types/markets/terms.ts";
+import { formatGrains, formatPrice, formatSize } from "../../client/catalog.ts";
 import type { Fill } from "../../client/market_answers.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
 import { readFills } from "../orders/trigger_events.ts";
 import { type Connection, countOf } from "./connection.ts";
@@ -22,7 +23,7 @@ const OWN_TRADES = 100;
 /** A trade between two takers, or in an auction, has no taking side. CCXT requires one, so it is shown as a purchase. */
 export async function fetchTrades(connection: Connection, symbol: string, since?: number, limit?: number): Promise<Structure[]> {
   const market = await connection.market(symbol);
-  const fills = await connection.client.read((rpc) => rpc.latestFills(market));
+  const fills = await readMarkets(connection.client, (rpc) => rpc.latestFills(market));
   const ofTaker = ({ taker }: Fill) => (taker === "both" ? { side: "buy" } : { side: taker, takerOrMaker: "taker" });
   const trades = await Promise.all(fills.map((fill) => tradeOf(connection, fill, ofTaker(fill))));
   return pageOfStructures(trades, since, limit);

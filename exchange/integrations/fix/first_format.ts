@@ -1,6 +1,6 @@
 /** Converts the orders in a file of format 1, which the gateway wrote before it used the order layer. */
 
-import type { MarketTerms } from "../../../client/catalog.ts";
+import type { MarketTerms } from "../../client/catalog.ts";
 import type { State } from "../orders/order.ts";
 import type { Placement } from "../orders/terms.ts";
 import type { Fields } from "./message.ts";

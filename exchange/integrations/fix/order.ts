@@ -1,6 +1,6 @@
 /** What the gateway keeps with an order, and the fields that describe the order in reports. */
 
-import { formatPrice, formatSize, type MarketTerms } from "../../../client/catalog.ts";
+import { formatPrice, formatSize, type MarketTerms } from "../../client/catalog.ts";
 import { type Order as AnyOrder, type Request as AnyRequest, HISTORY_GAP, openLotsOf, type Refusal } from "../orders/order.ts";
 import { type Fields, formatTime, type Message } from "./message.ts";
 

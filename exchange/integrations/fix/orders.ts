@@ -1,8 +1,8 @@
 /** Turns the client's messages into requests of the order layer, and its updates into reports. All of it runs within a transaction of the
  *  store. */
 
-import { formatGrains, formatPrice, formatSize, type MarketTerms } from "../../../client/catalog.ts";
 import { unreachable } from "../../../types/assert.ts";
+import { formatGrains, formatPrice, formatSize, type MarketTerms } from "../../client/catalog.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
 import { isLive, type OrderFill, type Refusal, type Update, whyNotAmendable } from "../orders/order.ts";
 import type { Orders } from "../orders/orders.ts";

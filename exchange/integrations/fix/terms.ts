@@ -1,9 +1,9 @@
 /** Turns the fields of a new or replacing order into terms. It rounds nothing, and ignores no instruction (FX9). */
 
-import { formatSize, type MarketInfo, parseSize } from "../../../client/catalog.ts";
 import { ClientError } from "../../../client/index.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
+import { formatSize, type MarketInfo, parseSize } from "../../client/catalog.ts";
 import { previewOrder } from "../../client/market_preview.ts";
 import { notPerpetual, notSent } from "../../client/markets/orders.ts";
 import { subaccountFor } from "../../modules/margin/client/subaccounts.ts";

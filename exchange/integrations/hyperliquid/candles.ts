@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import type { Candle } from "../../client/market_answers.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { CANDLES_MAX } from "../../types/markets/routes.ts";
 import type { Context } from "./context.ts";
 import type { Listed } from "./listing.ts";
@@ -69,7 +70,7 @@ async function readParts({ client }: Context, { market }: Listed, period: Readon
   const parts: Candle[] = [];
   for (let beforeMs = period.endMs; ; ) {
     const count = Math.min(CANDLES_MAX, Math.ceil((beforeMs - period.startMs) / (minutes * MINUTE_MS)) + 1);
-    const page = await client.read((rpc) => rpc.candles({ market, span, count, beforeMs }));
+    const page = await readMarkets(client, (rpc) => rpc.candles({ market, span, count, beforeMs }));
     parts.unshift(...page);
     const firstMs = page[0]?.startMs ?? 0;
     if (page.length < count || firstMs < period.startMs || firstMs >= beforeMs) return parts;

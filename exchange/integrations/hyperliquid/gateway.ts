@@ -1,12 +1,12 @@
 /** Puts the gateway together: the store, the order manager with an agent for each subaccount, and the listener. */
 
 import { EventEmitter, setMaxListeners } from "node:events";
-import { findTradedAsset } from "../../../client/catalog.ts";
 import { pause } from "../../../client/events.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../../../command/failure.ts";
 import { addressOf } from "../../../crypto/secp256k1.ts";
+import { findTradedAsset } from "../../client/catalog.ts";
 import { MarketsContext } from "../../client/markets/context.ts";
 import type { FeeReserve } from "../orders/fee_reserve.ts";
 import { Lookup } from "../orders/lookup.ts";

@@ -1,6 +1,7 @@
 /** The requests of `/info`, by their type. */
 
 import { z } from "zod";
+import { readMarkets } from "../../client/terms.ts";
 import { latestFillsRoute } from "../../types/markets/routes.ts";
 import { clearinghouseState, spotClearinghouseState, userFunding } from "./account_info.ts";
 import { interval, readCandles } from "./candles.ts";
@@ -46,7 +47,7 @@ const REQUESTS: Readonly<Record<string, (context: Context, json: unknown) => unk
   allMids: handlerOf({ dex }, allMids),
   l2Book: handlerOf(book, async ({ client, listing }, request) => {
     const market = listing.ofCoin(request.coin);
-    return bookOf(market, await client.read((rpc) => rpc.book({ market: market.market, depth: BOOK_DEPTH })));
+    return bookOf(market, await readMarkets(client, (rpc) => rpc.book({ market: market.market, depth: BOOK_DEPTH })));
   }),
   recentTrades: handlerOf({ coin }, async (context, request) => {
     const market = context.listing.ofCoin(request.coin);

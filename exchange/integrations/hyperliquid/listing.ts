@@ -1,6 +1,6 @@
 /** HG5: the markets that clients see, with their numbers and names. */
 
-import { type Catalog, isSettled, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
+import { type Catalog, isSettled, type MarketInfo, type TradedAsset } from "../../client/catalog.ts";
 import { sizeDecimalsOf } from "./numbers.ts";
 import { type ApiVersion, Refused } from "./requests.ts";
 import type { Store } from "./store.ts";

@@ -2,6 +2,7 @@
 
 import { EventEmitter, on } from "node:events";
 import type { Client } from "../../../client/modules/client.ts";
+import { MARKET_EVENTS } from "../../client/events.ts";
 import type { DepthChange, Fill } from "../../client/market_answers.ts";
 
 /** What one block has done in one market. */
@@ -66,7 +67,7 @@ export class MarketFeed {
       for (const [market, block] of blocks) events.emit(String(market), block);
       blocks.clear();
     };
-    for await (const event of this.#client.watch({ from, types: ["depth", "fill"], onHeight, signal })) {
+    for await (const event of this.#client.watch({ from, types: ["depth", "fill"], onHeight, signal }, MARKET_EVENTS)) {
       if (event.type !== "depth" && event.type !== "fill") continue;
       const block = blocks.get(event.market) ?? { fills: [] };
       blocks.set(event.market, block);

@@ -1,7 +1,7 @@
 /** Ticks, lots and grains as Hyperliquid's decimal strings, and back (HG4). */
 
-import { lotOf, type MarketTerms, type TradedAsset, tickOf } from "../../../client/catalog.ts";
 import type { Step } from "../../../client/units.ts";
+import { lotOf, type MarketTerms, type TradedAsset, tickOf } from "../../client/catalog.ts";
 import { grainOf } from "../../types/markets/listing.ts";
 
 const DECIMALS_MAX = 18;

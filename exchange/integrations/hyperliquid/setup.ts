@@ -4,7 +4,6 @@ import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { findTradedAsset } from "../../../client/catalog.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
@@ -13,8 +12,10 @@ import { usageFailure } from "../../../command/failure.ts";
 import { clientOf, printable, type TrustChoice } from "../../../command/sdk/client.ts";
 import { storeCheckpoint, withStoredCheckpoint } from "../../../command/sdk/restart.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { findTradedAsset } from "../../client/catalog.ts";
 import { openSubaccount, serve, setAgent } from "../../client/market_operations.ts";
 import { orUndefined } from "../../client/markets/context.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import { margin } from "../../modules/margin/client/index.ts";
 import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
@@ -138,7 +139,7 @@ async function settingsOf(context: MarginContext, choice: SetupChoice): Promise<
   if (quote !== stored.quote || spot !== stored.subaccounts.spot || perp !== stored.subaccounts.perp)
     throw usageFailure(`${choice.data} was set up with another quote asset or other subaccounts; choose another --data`);
   // A testnet that is started again has the same chain id, and none of the stored orders.
-  const isKnown = await context.client.read(async (rpc) => orUndefined(await rpc.agent(agentOf(stored, "perp").id)));
+  const isKnown = await readMarkets(context.client, async (rpc) => orUndefined(await rpc.agent(agentOf(stored, "perp").id)));
   if (isKnown === undefined && existsSync(join(choice.data, STORE_FILE)))
     throw usageFailure(`the chain does not know the agents of ${choice.data}; after a new start of a testnet, remove that folder`);
   return { ...stored, port };

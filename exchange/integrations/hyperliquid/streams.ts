@@ -4,6 +4,7 @@ import { pause } from "../../../client/events.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import type { BookAnswer } from "../../client/market_answers.ts";
 import { BookCopy } from "../../client/markets/depth.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
 import { clearinghouseState, spotClearinghouseState } from "./account_info.ts";
 import { interval, readCandles } from "./candles.ts";
@@ -108,7 +109,7 @@ const bboOf = (market: Listed, { timeMs, bids, asks }: BookAnswer) => ({
 function books(context: Context, listed: Listed, form: BookForm): Stream {
   const { client, chain } = context;
   const { market } = listed;
-  const read = async () => new BookCopy(await client.read((rpc) => rpc.book({ market, depth: BOOK_DEPTH_MAX })), BOOK_DEPTH_MAX);
+  const read = async () => new BookCopy(await readMarkets(client, (rpc) => rpc.book({ market, depth: BOOK_DEPTH_MAX })), BOOK_DEPTH_MAX);
   const levelsOf = ({ bids, asks }: BookAnswer): string => JSON.stringify([bids, asks]);
   return ({ feed, send, signal }) =>
     feed.follow(market, signal, async (blocks) => {

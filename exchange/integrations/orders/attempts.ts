@@ -1,7 +1,7 @@
 /** Adds up the orders that a persistent trigger has sent under one id, for a program without a store (OM11). Throws ClientError. */
 
-import { type Catalog, findMarket, isSettled, lotOf, tickOf } from "../../../client/catalog.ts";
 import type { Step } from "../../../client/units.ts";
+import { type Catalog, findMarket, isSettled, lotOf, tickOf } from "../../client/catalog.ts";
 import type { OrderStatus } from "../../client/market_answers.ts";
 import type { MarketsContext } from "../../client/markets/context.ts";
 import { type MarginFill, marginFillsRoute } from "../../modules/margin/wire/history_routes.ts";

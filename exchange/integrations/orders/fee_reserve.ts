@@ -7,6 +7,7 @@ import { type FeeAccount, feeAccountReader } from "../../../command/sdk/fee_fund
 import { FeeFunds } from "../../../command/sdk/fee_funds/funds.ts";
 import { costAt } from "../../../types/fees/prices.ts";
 import { costsIn } from "../../../types/modules/costs.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { POSITIONS_MAX } from "../../modules/margin/wire/contracts.ts";
 import type { Refusal } from "./order.ts";
@@ -39,7 +40,7 @@ export class FeeReserve {
   /** `remedy` says how to add money, where a payment is not the best way. */
   constructor(client: Client, { log, remedy }: { readonly log: (line: string) => void; readonly remedy?: string }) {
     this.signer = client.account;
-    const read = feeAccountReader(client);
+    const read = feeAccountReader(client, (how) => readMarkets(client, (rpc) => rpc.catalog(how), how));
     this.funds = new FeeFunds(async (signal) => {
       const unread = this.#unread;
       const account = await read(signal);

@@ -3,6 +3,7 @@
 import { firstHeightOf, pause } from "../../../client/events.ts";
 import { isOfNode, type RpcFailure } from "../../../client/http.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
+import { MARKET_EVENTS } from "../../client/events.ts";
 import type { MarketChange } from "../../client/market_answers.ts";
 import type { TriggerChange } from "../../types/markets/trigger_change.ts";
 import type { Orders } from "./orders.ts";
@@ -120,7 +121,10 @@ export class Follower<Data> {
     // A node of an earlier release refuses the type.
     const types = this.#hasTriggerEvents ? ([...BOOK_EVENTS, "trigger"] as const) : BOOK_EVENTS;
     try {
-      for await (const event of venue.watch({ from: this.#eventsHeight + 1, account: venue.owner, types, onHeight, signal })) {
+      for await (const event of venue.watch(
+        { from: this.#eventsHeight + 1, account: venue.owner, types, onHeight, signal },
+        MARKET_EVENTS,
+      )) {
         // While a block waits for the index, no further events are read.
         await applying;
         if (event.type === "fill" || event.type === "rested" || event.type === "gone") events.push(event);

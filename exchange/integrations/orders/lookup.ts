@@ -7,6 +7,7 @@ import { ClientError } from "../../../client/modules/errors.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
 import type { OrderStatus, SubaccountAnswer } from "../../client/market_answers.ts";
 import { orUndefined } from "../../client/markets/context.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import type { Output } from "../../modules/margin/client/views.ts";
 import { marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
@@ -97,7 +98,7 @@ export class Lookup {
 
   /** False if the node has not indexed this block in time, or does not say. */
   async awaitIndex({ owner }: SubaccountId, height: number): Promise<boolean> {
-    const read = () => this.client.read((rpc) => rpc.fills({ account: owner, count: 1 }));
+    const read = () => readMarkets(this.client, (rpc) => rpc.fills({ account: owner, count: 1 }));
     return (await poll(async () => (await read()).toHeight >= height || undefined).catch(() => undefined)) === true;
   }
 
@@ -229,7 +230,7 @@ export class Lookup {
 
   /** Undefined if the node has no event of the order from `minHeight` on. */
   #statusOf({ account, id }: Omit<OrderName, "isTrigger">, minHeight: number): Promise<OrderStatus | undefined> {
-    const read = () => this.client.read(async (rpc) => orUndefined(await rpc.order({ ...account, id })));
+    const read = () => readMarkets(this.client, async (rpc) => orUndefined(await rpc.order({ ...account, id })));
     return minHeight === 0 ? read() : poll(() => read().then((outcome) => ((outcome?.height ?? 0) >= minHeight ? outcome : undefined)));
   }
 

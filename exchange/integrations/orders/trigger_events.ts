@@ -7,6 +7,7 @@ import type { Failure } from "../../../client/modules/failures.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { PAGE_COUNT_MAX } from "../../../types/rpc/module_routes.ts";
 import type { Fill, OrderStatus } from "../../client/market_answers.ts";
+import { readMarkets } from "../../client/terms.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
 import { canAmendTriggers, FOR_AMENDING } from "../../modules/margin/client/earlier_chains.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
@@ -113,7 +114,7 @@ export async function readFills(client: Client, { owner }: SubaccountId, isEnoug
   const fills: Fill[] = [];
   let before: string | undefined;
   for (let count = 0; count < FILL_PAGES_MAX; count++) {
-    const page = await client.read((rpc) => rpc.fills({ account: owner, before, count: TRADES_PAGE_MAX }));
+    const page = await readMarkets(client, (rpc) => rpc.fills({ account: owner, before, count: TRADES_PAGE_MAX }));
     fills.push(...page.fills);
     if ((await isEnough(page.fills)) || page.next === undefined) return { fills, isComplete: true };
     before = page.next;

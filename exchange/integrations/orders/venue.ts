@@ -1,6 +1,5 @@
 /** What the order manager needs of a chain, and how the SDK provides it. */
 
-import type { MarketInfo } from "../../../client/catalog.ts";
 import { envelopeOf } from "../../../client/follow.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { orThrow } from "../../../client/modules/errors.ts";
@@ -12,10 +11,12 @@ import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../
 import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import type { Infer } from "../../../types/schema/index.ts";
+import type { MarketInfo } from "../../client/catalog.ts";
 import type { BookAnswer } from "../../client/market_answers.ts";
 import { listedLate, MarketsContext, orUndefined } from "../../client/markets/context.ts";
 import { featuresOf } from "../../client/markets/features.ts";
 import { provenPrice } from "../../client/markets/proven_marks.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { MarginContext } from "../../modules/margin/client/context.ts";
 import { type EndedTrigger, marginFillsRoute, triggerHistoryRoute } from "../../modules/margin/wire/history_routes.ts";
@@ -91,7 +92,7 @@ export function rulesOf(context: MarketsContext): () => Promise<Rules> {
 export async function connectVenue(client: Client): Promise<Venue> {
   const [context, { module }] = [new MarketsContext(client), new MarginContext(client)];
   const { account } = context;
-  const served = oncePerTurn(async () => (await client.read(async (rpc) => orUndefined(await rpc.agent(account))))?.serves);
+  const served = oncePerTurn(async () => (await readMarkets(client, async (rpc) => orUndefined(await rpc.agent(account))))?.serves);
   const [{ chainId }, serving] = await Promise.all([client.chain(), served(), context.readCatalog()]);
   const owner = serving?.owner ?? account;
   return {
@@ -116,7 +117,7 @@ export async function connectVenue(client: Client): Promise<Venue> {
       return { height, version: modules.find(({ id, name }) => id === margin.id && name === margin.name)?.version ?? 0 };
     },
     async restingOrders(number, minHeight) {
-      const held = await client.read(async (rpc) => orUndefined(await rpc.subaccount({ owner, number })), { minHeight });
+      const held = await readMarkets(client, async (rpc) => orUndefined(await rpc.subaccount({ owner, number })), { minHeight });
       // The response for a missing subaccount has no height, so a later one stands in.
       return held ?? { height: (await client.read((rpc) => rpc.status(), { minHeight })).executedHeight, orders: [] };
     },

@@ -4,6 +4,7 @@
 import { assert } from "../../../types/assert.ts";
 import { placeOrder, withdraw } from "../../client/market_operations.ts";
 import { markets } from "../../client/markets/index.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { margin } from "../../modules/margin/client/index.ts";
 import { oracles } from "../../modules/oracles/client/index.ts";
 import { describeTold } from "./bot.ts";
@@ -185,7 +186,7 @@ async function placeAndProtect(twin: Twin): Promise<Told> {
 async function withdrawAll(world: World, { name, owner }: AccountRecord): Promise<void> {
   await sleep(200);
   const client = world.clientOf(name);
-  const { holdings } = await client.read((rpc) => rpc.subaccount({ owner, number: 0 }));
+  const { holdings } = await readMarkets(client, (rpc) => rpc.subaccount({ owner, number: 0 }));
   await client.send(
     holdings.flatMap(({ asset, free: grains }) => (grains > 0 ? withdraw({ asset, grains }) : [])),
     UNPROVEN,

@@ -1,11 +1,12 @@
 /** The trading screen as a front end of `simulate --clients`. It calls what the ticket and the dialogs call, without a browser. */
 
-import { findMarket } from "../../../client/catalog.ts";
 import { MAY_BE_SEEN, UNCONFIRMED, wordsOf } from "../../../client/dashboard/result_words.ts";
 import { createClient } from "../../../client/modules/client.ts";
 import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import { InputError } from "../../../client/units.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { findMarket } from "../../client/catalog.ts";
+import { readMarkets } from "../../client/terms.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { amendingOf, amendingTriggerOf, cancellingOf } from "../../modules/margin/panel/screen/changes.ts";
 import type { Own } from "../../modules/margin/panel/screen/own.ts";
@@ -77,7 +78,7 @@ function screenReaderOf({ options: { url, chainId, account }, subaccount, isSpot
   const [owner, failing] = [account.id, { what: "The screen could not be read" }];
   return async (symbol) => {
     const [catalog, { orders, holdings }, health, listed] = await Promise.all([
-      client.read((rpc) => rpc.catalog()),
+      readMarkets(client, (rpc) => rpc.catalog()),
       client.read((rpc) => rpc.call(subaccountRoute, { id: owner, number: subaccount })),
       isSpot ? undefined : client.margin.health({ owner, subaccount }).then((result) => orThrow(result, failing).value),
       isSpot ? undefined : client.margin.contracts({}).then((result) => orThrow(result, failing).value),

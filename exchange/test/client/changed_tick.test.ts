@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import t, { type Test } from "tap";
-import { catalogOf } from "../../../client/catalog.ts";
+import { catalogOf } from "../../client/catalog.ts";
 import { quoteLayer } from "../../client/market_operations.ts";
 import { MarketsContext } from "../../client/markets/context.ts";
 import { cancel } from "../../client/markets/orders.ts";

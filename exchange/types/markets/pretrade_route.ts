@@ -1,5 +1,6 @@
 /** CL47: the one read before an order. Its request says nothing about the order's market, side, size or price. */
 
+import { orderWorkRoute } from "../../../types/markets/order_work.ts";
 import { defineRoute, parameter } from "../../../types/rpc/route.ts";
 import { count, height, LIST_MAX } from "../../../types/rpc/values.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -20,21 +21,15 @@ const subaccount = t.object({
 const funds = t.object({ asset: count, available: t.u128.describe("in the smallest unit") });
 
 export const pretradeRoute = defineRoute({
-  method: "GET",
-  path: "/v1/pretrade",
+  ...orderWorkRoute,
   summary: "The best prices of all markets, and all that an account can trade with. It names no market, so it reveals no encrypted order",
   parameters: {
-    account: parameter(t.account.describe("who will send the order"), {
-      isOptional: true,
-      error: "an account is 64 lower-case hex digits",
-    }),
-    subaccount: parameter(t.u16.describe("its subaccount"), { default: 0, error: "a subaccount is a number from 0 to 65535" }),
+    ...orderWorkRoute.parameters,
     market: parameter(t.integer(1, 2 ** 32 - 2).describe("only the prices of this market, for an order that is not encrypted"), {
       isOptional: true,
       error: "a market is a number from 1 on",
     }),
   },
-  advice: "for example /v1/pretrade?account=<key>&subaccount=0",
   response: t
     .object({
       height,
@@ -43,9 +38,8 @@ export const pretradeRoute = defineRoute({
       prices: t.list(prices, LIST_MAX).describe("without the empty markets of the hub"),
       serves: t.optional(t.object({ owner: t.account, number: count })).describe("if the account is an agent: whom it trades for"),
       subaccount: t.optional(subaccount).describe("the account's own, or the one that it serves; left out: it is not open"),
-      orderWork: t.optional(count).describe("of a margin account: the most work that a busy block charges for one of its orders"),
+      ...orderWorkRoute.response.shape,
       funds: t.optional(t.list(funds, LIST_MAX)).describe("the account's own balances above 0, in the assets of the markets"),
     })
     .named("Pretrade"),
-  errors: { notFound: "the chain has no markets" },
 });

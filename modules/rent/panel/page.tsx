@@ -5,7 +5,7 @@ import { useResponse } from "../../../client/dashboard/explorer/use_response.ts"
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
+import { useAssets } from "../../../client/dashboard/use_assets.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { bytesText, countOf, momentText, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -23,7 +23,7 @@ const ID = /^[\da-f]{64}$/;
 export function Page({ node, route }: PageProps) {
   const read = useQuery(node, "rent/queries/status", status.read);
   const revived = useResponse(`${node}/v1/modules/rent/events/revived?count=10`, revivals.read, EVERY_MS)?.events ?? [];
-  const catalog = useCatalog(node);
+  const catalog = useAssets(node);
   const account = ID.test(route.name ?? "") ? route.name : undefined;
   const found = useQuery(node, account && `rent/queries/cold?account=${account}&from=0`, cold.read);
   if (read === undefined || read === null) return <p role="status">{read === null ? "The node does not respond." : "Loading…"}</p>;

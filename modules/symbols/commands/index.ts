@@ -1,9 +1,9 @@
 /** `sealstone asset list`, `create` and `name`. */
 
 import * as z from "zod";
-import { type AssetInfo, type Catalog, markets } from "../../../client/index.ts";
+import type { AssetCatalog, AssetInfo } from "../../../client/catalog.ts";
+import { markets } from "../../../client/index.ts";
 import { formatTable } from "../../../command/result.ts";
-import { readCatalog } from "../../../command/sdk/catalog.ts";
 import { integer, required } from "../../../command/sdk/command_input.ts";
 import { commandsOf } from "../../../command/sdk/command_table.ts";
 import type { ModuleCommands } from "../../../command/sdk/commands.ts";
@@ -45,9 +45,8 @@ export const commands: ModuleCommands = {
     "asset list": read({
       about: "list the assets with their symbols, decimals and issuers",
       examples: ["asset list"],
-      run: (_, input) => readCatalog(input),
+      run: (client) => client.assets(),
       text: describeAssets,
-      json: ({ feeAsset, assets }) => ({ feeAsset, assets }),
     }),
     "asset create": send({
       about: "register an asset with you as its issuer; you issue it by paying it",
@@ -70,7 +69,7 @@ export const commands: ModuleCommands = {
   },
 };
 
-function describeAssets({ feeAsset, assets }: Catalog): string {
+function describeAssets({ feeAsset, assets }: AssetCatalog): string {
   const rows = assets.map(({ asset, symbol, isNamed, decimals, issuer }) => [
     String(asset),
     isNamed ? symbol : "-",

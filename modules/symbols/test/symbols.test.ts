@@ -1,10 +1,10 @@
 /** Symbols on the real ledger: their rules against a model, upgrade plans, snapshots, proofs and the route that lists them. */
 
 import t from "tap";
-import { assetsOfGenesis } from "../../../client/genesis_assets.ts";
 import { closeAsset, registerAsset } from "../../../client/operations.ts";
-import { createRpc } from "../../../client/rpc.ts";
 import { plannedModuleOf, verifyTableProof } from "../../../crypto/table_proof.ts";
+import { assetsOfGenesis } from "../../../exchange/client/genesis_catalog.ts";
+import { createRpc } from "../../../exchange/client/market_rpc.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { ALICE, BOB, FEE_ASSET, ISSUER, testGenesis } from "../../../test/ledger/ledger_fixture.ts";
 import { call, genesisPlanOf, ModuleFixture } from "../../../test/ledger/modules/module_fixture.ts";

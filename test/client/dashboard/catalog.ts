@@ -1,6 +1,6 @@
 /** A catalog with one market, ETH/USD, whose tick is 0.01 USD and whose lot is 0.001 ETH. */
 
-import { catalogOf } from "../../../client/catalog.ts";
+import { catalogOf } from "../../../exchange/client/catalog.ts";
 
 const issuer = "ee".repeat(32);
 

@@ -1,7 +1,6 @@
 /** How the explorer words transactions. The operations go through the node's own JSON, as on the page. */
 
 import t from "tap";
-import { catalogOf } from "../../../client/catalog.ts";
 import { REASONS, reasonOf, resultText } from "../../../client/dashboard/explorer/reasons.ts";
 import { detailsOf } from "../../../client/dashboard/explorer/responses.ts";
 import { linesOf, wordingOf } from "../../../client/dashboard/explorer/wording.ts";
@@ -9,6 +8,8 @@ import { unitsOf } from "../../../client/dashboard/units.ts";
 import { deposit, openAccount, pend, placeOrder, transfer } from "../../../client/index.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
 import { application as names } from "../../../examples/names.ts";
+import { catalogOf } from "../../../exchange/client/catalog.ts";
+import { marketWordingOf } from "../../../exchange/client/dashboard/explorer/market_wording.ts";
 import { MODULES } from "../../../modules/index.ts";
 import { encodeMarketOperation, MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { transactionContents } from "../../../types/rpc/transactions.ts";
@@ -19,7 +20,7 @@ import { CATALOG } from "./catalog.ts";
 
 const [PAYER, PAYEE] = ["aa".repeat(32), "bb".repeat(32)];
 const { payeeNotFound, insufficientFunds, linkedOperationFailed } = OPERATION_CODES;
-const units = unitsOf(CATALOG);
+const units = unitsOf(CATALOG, [(operation) => marketWordingOf(operation, CATALOG)]);
 const nameOf = createCodeNames(MODULES.map(({ api }) => api));
 const pay = (amount) => transfer({ to: PAYEE, asset: 1, amount });
 const open = openAccount({ account: PAYEE, asset: 1 });

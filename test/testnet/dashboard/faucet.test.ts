@@ -2,7 +2,6 @@
 
 import { request } from "node:http";
 import t, { type Test } from "tap";
-import { catalogOf } from "../../../client/catalog.ts";
 import { openAccount, transfer } from "../../../client/operations.ts";
 import { requestFunds } from "../../../client/testnet.ts";
 import { createFaucet, FAUCET_REQUESTS_MAX, type Faucet } from "../../../testnet/dashboard/faucet.ts";
@@ -22,7 +21,7 @@ function createFixture(follow?: () => unknown) {
   const faucet = createFaucet({
     issuer,
     rpc: {
-      catalog: async () => ({ ok: true, value: catalogOf({ feeAsset: 1, assets }, undefined) }),
+      call: async () => ({ ok: true, value: { feeAsset: 1, assets, next: null } }),
       account: async ({ asset }) => ({ ok: true, value: { available: asset === 1 ? 0n : undefined } }),
     },
     sender: {

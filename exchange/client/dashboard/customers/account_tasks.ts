@@ -4,8 +4,8 @@ import type { Verdict } from "../../../../client/dashboard/proof/questions.ts";
 import type { Node, Tasks } from "../../../../client/dashboard/proof/worker.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
-import { rekey } from "../../../../client/rekey/index.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { rekey } from "../../rekey/index.ts";
 import { clientOf, plainDoneOf, readerOf } from "./signed_task.ts";
 
 export type AccountTask =

@@ -4,13 +4,14 @@ import type { Node, Tasks } from "../../../../client/dashboard/proof/worker.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { closeAccount, openAccount, transfer } from "../../../../client/operations.ts";
-import { endAgents } from "../../../../client/rekey/agents.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { agentsRoute } from "../../../types/markets/history_routes.ts";
 import { openSubaccount, serve, setAgent } from "../../market_operations.ts";
 import { orUndefined } from "../../markets/context.ts";
+import { endAgents } from "../../rekey/agents.ts";
+import { readMarkets } from "../../terms.ts";
 import { AGENT_LIFE_MS, agentsToEnd, feeMoneyOf, SUBACCOUNTS } from "./agent_terms.ts";
 import { clientOf, plainDoneOf } from "./signed_task.ts";
 import type { Agent } from "./stored_login.ts";
@@ -54,7 +55,7 @@ async function stateOf(client: Client, owner: AccountId, agent: Agent) {
   const number = SUBACCOUNTS[agent.desk];
   const [{ available }, service] = await Promise.all([
     client.read((rpc) => rpc.account({ account: agent.id, asset: parameters.feeAsset }, { nonces: 0 })),
-    client.read(async (rpc) => orUndefined(await rpc.agent(agent.id))),
+    readMarkets(client, async (rpc) => orUndefined(await rpc.agent(agent.id))),
   ]);
   const isServing = service?.serves.owner === owner && service.serves.number === number;
   const isLow = (available ?? 0n) < feeMoneyOf(parameters) / LOW_DIVISOR;
@@ -76,7 +77,7 @@ async function renew({ owner, seed, agents }: RenewalTask, node: Node): Promise<
   const states = await Promise.all(agents.map((agent) => stateOf(client, owner, agent)));
   const funding: Operation[] = [];
   for (const { id, number, available, isLow } of states) {
-    const subaccount = await client.read(async (rpc) => orUndefined(await rpc.subaccount({ owner, number })));
+    const subaccount = await readMarkets(client, async (rpc) => orUndefined(await rpc.subaccount({ owner, number })));
     if (subaccount === undefined) funding.push(openSubaccount({ subaccount: number }));
     if (available === undefined) funding.push(openAccount({ account: id, asset }));
     if (isLow) funding.push(transfer({ to: id, asset, amount: feeMoneyOf(parameters) - (available ?? 0n) }));

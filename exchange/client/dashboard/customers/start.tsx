@@ -2,8 +2,8 @@
 
 import { render } from "preact";
 import { setWorkerFactory } from "../../../../client/dashboard/proof/prove.ts";
-import { pinCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { VENUE_JSON, type VenueJson, withLiveState } from "../../venue_site.ts";
+import { pinCatalog } from "../use_catalog.ts";
 import { connect } from "./connection.ts";
 import { type OwnerUpkeep, openSession } from "./customer_session.ts";
 import { Shell, type ShellProps } from "./shell.tsx";

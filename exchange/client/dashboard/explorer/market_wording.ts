@@ -1,9 +1,12 @@
 /** Describes the operations on markets with symbols and decimals. The result code of an order says that it was accepted, not that it traded. */
 
 import type { Operation } from "../../../../client/dashboard/explorer/responses.ts";
-import type { Units } from "../../../../client/dashboard/units.ts";
-import { dateText, numberText, type Wording } from "../../../../client/dashboard/words.ts";
+import { type ModuleWording, unitsOf } from "../../../../client/dashboard/units.ts";
+import { countOf, dateText, numberText, type Wording } from "../../../../client/dashboard/words.ts";
+import type { CallRoute } from "../../../../client/route_caller.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { type Catalog, fetchCatalog } from "../../catalog.ts";
+import { fundsText, priceText, sizeText } from "../units.ts";
 
 export const MARKET_STATE_WORDS: Readonly<Record<string, string>> = { open: "open", noTakers: "post-only", cancelsOnly: "cancel-only" };
 
@@ -14,8 +17,15 @@ const MODES: Readonly<Record<string, string>> = {
   postOnly: "post-only",
 };
 
+/** Undefined if the node does not respond. */
+export async function fetchMarketWording(call: CallRoute, signal: AbortSignal): Promise<ModuleWording | undefined> {
+  const catalog = await fetchCatalog(call, { signal });
+  return catalog.ok ? (operation) => marketWordingOf(operation, catalog.value) : undefined;
+}
+
 /** Undefined for any other operation. */
-export function marketWordingOf({ kind, fields, account }: Operation, units: Units): Wording | undefined {
+export function marketWordingOf({ kind, fields, account }: Operation, catalog: Catalog): Wording | undefined {
+  const units = marketUnitsOf(catalog);
   const text = (name: string): string => String(fields[name]).slice(0, 64);
   const number = (name: string): number => (Number.isSafeInteger(fields[name]) ? Number(fields[name]) : 0);
   const market = units.marketOf(number("market"));
@@ -77,4 +87,24 @@ export function marketWordingOf({ kind, fields, account }: Operation, units: Uni
     default:
       return undefined;
   }
+}
+
+/** What the catalog lacks is shown in the ledger's units. */
+function marketUnitsOf(catalog: Catalog) {
+  const { symbolOf } = unitsOf(catalog);
+  return {
+    symbolOf,
+    grainsText(asset: number, grains: number): string {
+      const known = catalog.traded.find((each) => each.asset === asset);
+      return known === undefined ? `${countOf(grains, "unit")} of ${symbolOf(asset)}` : fundsText(known, grains);
+    },
+    marketOf(market: number) {
+      const known = catalog.markets.find((each) => each.market === market);
+      return {
+        symbol: known?.symbol ?? `market ${market}`,
+        priceText: (ticks: number) => (known === undefined ? countOf(ticks, "tick") : `${priceText(known, ticks)} ${known.quote.symbol}`),
+        sizeText: (lots: number) => (known === undefined ? countOf(lots, "lot") : `${sizeText(known, lots)} ${known.base.symbol}`),
+      };
+    },
+  };
 }

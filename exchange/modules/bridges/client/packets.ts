@@ -1,7 +1,6 @@
 /** Builds the packets that users send: transfers (BR6), calls (BR9), pledges (BR11) and releases (BR12). Each first checks what would make
  *  it fail on the peer, so that a mistake costs no round trip. */
 
-import { parseSize } from "../../../../client/catalog.ts";
 import { gasOf } from "../../../../client/fees.ts";
 import { type AmountInput, parseAmount } from "../../../../client/modules/amounts.ts";
 import { asInput, describeUnits } from "../../../../client/modules/assets.ts";
@@ -14,6 +13,7 @@ import { findOperationsError, openAccount } from "../../../../client/operations.
 import { formatUnits } from "../../../../client/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
+import { parseSize } from "../../../client/catalog.ts";
 import { SEND_KEYS } from "../../../client/markets/context.ts";
 import { LendingContext } from "../../lending/client/context.ts";
 import { openingOf } from "../../margin/client/accounts.ts";

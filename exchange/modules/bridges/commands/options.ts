@@ -1,7 +1,8 @@
 /** What the commands of bridges share: the peer's node, and how a packet's result is printed. */
 
 import type { Command } from "commander";
-import { type Bridge, bridges, type Client, ClientError, type PacketReceipt, type Signer } from "../../../../client/index.ts";
+import { type Bridge, bridges, ClientError, type PacketReceipt, type Signer } from "../../../../client/index.ts";
+import type { Client } from "../../../../client/modules/client.ts";
 import { durationOf } from "../../../../command/duration.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../../command/failure.ts";
 import { type JsonChoice, printResult } from "../../../../command/result.ts";

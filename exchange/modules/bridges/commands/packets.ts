@@ -1,8 +1,9 @@
 /** `sealstone pay --bridge`, `pledge`, `release` and `bridge call`. */
 
 import type { Command } from "commander";
-import { type Client, type ModuleOperation, type Operation, transfer } from "../../../../client/index.ts";
+import { type ModuleOperation, type Operation, transfer } from "../../../../client/index.ts";
 import { parseAmount } from "../../../../client/modules/amounts.ts";
+import type { Client } from "../../../../client/modules/client.ts";
 import { usageFailure } from "../../../../command/failure.ts";
 import { integerOf } from "../../../../command/options.ts";
 import { amountFieldsOf } from "../../../../command/sdk/amount_fields.ts";

@@ -2,7 +2,8 @@
 
 import process from "node:process";
 import type { Command } from "commander";
-import { type Client, type RelayerEvent, startRelayer } from "../../../../client/index.ts";
+import { type RelayerEvent, startRelayer } from "../../../../client/index.ts";
+import type { Client } from "../../../../client/modules/client.ts";
 import { durationOf } from "../../../../command/duration.ts";
 import { usageFailure } from "../../../../command/failure.ts";
 import type { JsonChoice } from "../../../../command/result.ts";

@@ -4,10 +4,10 @@ import { useResponse } from "../../../../client/dashboard/explorer/use_response.
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
 import { type Infer, t } from "../../../../types/schema/index.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 
 const counters = { epoch: t.u64, height: t.u64, activeMs: t.u64, sent: t.u64, settled: t.u64, received: t.u64 };
 const end = t.object({ bridge: t.string, state: t.string, peerChain: t.hash, ...counters });

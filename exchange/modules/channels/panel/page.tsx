@@ -4,10 +4,10 @@ import { useState } from "preact/hooks";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { type Units, unitsOf } from "../../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { countOf, numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
 import { type Infer, t } from "../../../../types/schema/index.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 
 const PAGE_MAX = 50;
 const STATUS = t.object({ disputeMs: t.u64, periodMsMin: t.u64, opened: t.u64, live: t.u64, overruled: t.u64 });

@@ -3,10 +3,10 @@
 import { Facts, Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { amountText, countOf, numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { type CustodyState, custody } from "../api.ts";
 import { isStopped, presentFeeOf, uncoveredOf } from "../wire/books.ts";
 import { addressOf, NOBODY, quorumOf } from "../wire/terms.ts";

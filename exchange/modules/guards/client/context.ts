@@ -1,6 +1,5 @@
 /** What the methods of `client.guards` share: the markets' context, reads of the module, and amounts with their symbols. */
 
-import { findTradedAsset, formatGrains, parseGrains } from "../../../../client/catalog.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ModuleClient, Receipt } from "../../../../client/modules/interface.ts";
@@ -9,6 +8,7 @@ import { openAccount } from "../../../../client/operations.ts";
 import { InputError } from "../../../../client/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
+import { findTradedAsset, formatGrains, parseGrains } from "../../../client/catalog.ts";
 import { decimalOf, isZero, MarketsContext, wholeNumberOf } from "../../../client/markets/context.ts";
 import { MarginContext } from "../../margin/client/context.ts";
 import { isShownWith } from "../../margin/client/subaccounts.ts";

@@ -1,8 +1,8 @@
 /** What the guards report, in symbols and decimals. Amounts are texts such as "1000 USD". */
 
-import { type Catalog, findTradedAsset, formatGrains } from "../../../../client/catalog.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
+import { type Catalog, findTradedAsset, formatGrains } from "../../../client/catalog.ts";
 import type { guards } from "../api.ts";
 
 export type Output<Name extends keyof typeof guards.queries> = InferShape<(typeof guards.queries)[Name]["output"]>;

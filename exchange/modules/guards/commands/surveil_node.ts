@@ -6,6 +6,7 @@ import { durationOf } from "../../../../command/duration.ts";
 import { integerOf } from "../../../../command/options.ts";
 import { clientOf, printable } from "../../../../command/sdk/client.ts";
 import { startWhenUp } from "../../../../command/sdk/restart.ts";
+import { MARKET_EVENTS } from "../../../client/events.ts";
 import type { Alarm } from "../detector/detector.ts";
 import type { FlowMessage } from "../detector/flow.ts";
 import { Surveillance } from "../detector/surveillance.ts";
@@ -31,7 +32,7 @@ export async function surveilNode(options: SurveilOptions): Promise<void> {
   log(`learning from ${learn} of trading; alarms are advice, and nobody is paused`);
   try {
     // A block's header closes a window in which nothing more happens.
-    for await (const event of client.watch({ types: ["block", "fill", "rested", "gone"], from, signal: stopping.signal })) {
+    for await (const event of client.watch({ types: ["block", "fill", "rested", "gone"], from, signal: stopping.signal }, MARKET_EVENTS)) {
       const wasLearning = surveillance.detector === undefined;
       for (const alarm of "timeMs" in event ? surveillance.advance(event.timeMs) : []) print(alarm, options);
       if (wasLearning && surveillance.detector !== undefined)

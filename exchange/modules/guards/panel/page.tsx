@@ -2,10 +2,10 @@
 
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { amountText, countOf, dateText, numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
 import { type Infer, t } from "../../../../types/schema/index.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 
 const pause = t.object({
   owner: t.account,

@@ -1,10 +1,10 @@
 /** An owner's view of a hidden account, and the public moves into and out of it (HO2). */
 
-import { formatGrains, formatPrice, formatSize, type TradedAsset } from "../../../../client/catalog.ts";
 import { checkKeys, inputError, show } from "../../../../client/modules/errors.ts";
 import type { Receipt } from "../../../../client/modules/interface.ts";
 import { ownOpening } from "../../../../client/modules/own_opening.ts";
 import { checkKeyCounts } from "../../../../client/rekey/deposits.ts";
+import { formatGrains, formatPrice, formatSize, type TradedAsset } from "../../../client/catalog.ts";
 import { grainsOf } from "../../margin/client/context.ts";
 import { auctionPricesOf, collarAround, edgesOf } from "../wire/terms.ts";
 import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type PoolName, refusal, SEND_KEYS } from "./context.ts";

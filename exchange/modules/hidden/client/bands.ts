@@ -1,9 +1,9 @@
 /** Renewals and takeovers in a margin pool, and the keeper that sends them (PM11, PM12). */
 
-import { formatSize } from "../../../../client/catalog.ts";
 import { ClientError, checkKeys, inputError } from "../../../../client/modules/errors.ts";
 import type { Receipt } from "../../../../client/modules/interface.ts";
 import { idOf } from "../../../../client/modules/session.ts";
+import { formatSize } from "../../../client/catalog.ts";
 import { grainsOrZeroOf } from "../../margin/client/context.ts";
 import { changeOf, type TakenPosition } from "../wire/lists.ts";
 import { BAND_RATES, type Band, edgesOf, isNearEdge, PERCENT, TAKEOVER_POSITIONS_MAX, type Valuation } from "../wire/terms.ts";

@@ -1,7 +1,6 @@
 /** What the methods of `client.hidden` share: the pool that a name means, the wallet's keys, and sending.
  *  HO22 A node's word never decides what the wallet signs. */
 
-import { formatGrains, type MarketInfo, type TradedAsset } from "../../../../client/catalog.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ModuleClient, ModuleOperation, OperationOptions, Receipt, TransactionOptions } from "../../../../client/modules/interface.ts";
@@ -12,6 +11,7 @@ import type { Signer } from "../../../../client/signer.ts";
 import { bytesEqual, fromHex } from "../../../../types/bytes.ts";
 import { modulesRoute } from "../../../../types/rpc/module_routes.ts";
 import { TAGS } from "../../../../types/votes/signing.ts";
+import { formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import { MarketsContext } from "../../../client/markets/context.ts";
 import { MarginContext } from "../../margin/client/context.ts";
 import { proveListing } from "../../margin/client/reads.ts";

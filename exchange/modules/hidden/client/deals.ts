@@ -1,12 +1,12 @@
 /** The two steps of a deal in a margin pool (PM1, PM10): one party makes an offer, and the other completes and sends it. */
 
-import { formatSize } from "../../../../client/catalog.ts";
 import { checkKeys, inputError } from "../../../../client/modules/errors.ts";
 import type { Receipt } from "../../../../client/modules/interface.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { proveModuleKey } from "../../../../client/rekey/present_key.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { Mismatch } from "../../../../types/schema/index.ts";
+import { formatSize } from "../../../client/catalog.ts";
 import { wholeNumberOf } from "../../../client/markets/context.ts";
 import { type Band, edgesOf, type Factors, PERCENT, POSITION_LOTS_LIMIT, percentOf } from "../wire/terms.ts";
 import { bandOf, type HiddenContext, type HiddenOptions, moneyOf, type OwnState, type PoolName, refusal, SEND_KEYS } from "./context.ts";

@@ -3,7 +3,6 @@
 
 import "../../../../client/codecs.ts";
 
-import { parseSize } from "../../../../client/catalog.ts";
 import { asInput, describeUnits } from "../../../../client/modules/assets.ts";
 import type { ClientExtension } from "../../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
@@ -11,6 +10,7 @@ import type { ModuleClient, Receipt } from "../../../../client/modules/interface
 import { parsePercent } from "../../../../client/units.ts";
 import { doublingsOf } from "../../../../types/modules/rows.ts";
 import { tableLayoutOf } from "../../../../types/modules/table_layout.ts";
+import { parseSize } from "../../../client/catalog.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../../../client/markets/context.ts";
 import { oracles } from "../../oracles/client/index.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";

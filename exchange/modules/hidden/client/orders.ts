@@ -1,9 +1,9 @@
 /** Orders of a hidden auction (HO5, HO30): from limits in decimals to the lots at an auction's prices. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, show } from "../../../../client/modules/errors.ts";
 import type { Receipt } from "../../../../client/modules/interface.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { decimalOf } from "../../../client/markets/context.ts";
 import {
   AUCTION_LEVELS,

@@ -1,9 +1,9 @@
 /** What is public of hidden pools, in symbols and decimals. The SDK and the dashboard share it, so it loads no cryptography. */
 
-import { type Catalog, findMarket, formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
 import { formatPercent } from "../../../../client/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
+import { type Catalog, findMarket, formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import type { hidden } from "../api.ts";
 import { edgesOf } from "../wire/terms.ts";
 

@@ -1,13 +1,13 @@
 /** The user's hidden account, which the browser decrypts, and the forms that change it. */
 
 import { useEffect, useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../client/catalog.ts";
 import { SendButton, SendingNote } from "../../../../client/dashboard/look/send_button.tsx";
 import { runTask } from "../../../../client/dashboard/proof/prove.ts";
 import { sendTask } from "../../../../client/dashboard/sending.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
 import { grouped } from "../../../../client/dashboard/words.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
 import { Figures, fundsIn } from "../../margin/panel/shown.tsx";
 import { fieldsOf, Status, useActivity } from "../../markets/panel/activity.tsx";
 import { AccountTitle, SeedForm } from "../../markets/panel/login.tsx";

@@ -1,14 +1,14 @@
 /** The page of hidden pools: what everybody sees of one, and beside it what only its owner sees of an account. */
 
 import { useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../client/catalog.ts";
 import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { grouped, momentText, shortHash } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { Figures, fundsIn, orDash, Table } from "../../margin/panel/shown.tsx";
 import { hidden } from "../api.ts";
 import * as views from "../client/views.ts";

@@ -1,9 +1,9 @@
 /** What the methods of `client.lending` share: margin's context, and the pool or the collateral that a name means. */
 
-import { findMarket, findTradedAsset, type MarketInfo, type TradedAsset } from "../../../../client/catalog.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
+import { findMarket, findTradedAsset, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import { MarginContext, type OfAnyAccount } from "../../margin/client/context.ts";
 import type { MarginAccountId } from "../../margin/client/views.ts";
 import { lending as api } from "../api.ts";

@@ -1,13 +1,13 @@
 /** `createClient(…).use(lending)`: collateral and lenders' pools in symbols and decimals. The methods throw ClientError. Receipts and
  *  the value behind a redemption are proven; what is read is one node's word (CL6). */
 
-import { findMarket, formatGrains, formatSize, parseSize } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import type { ClientExtension } from "../../../../client/modules/client.ts";
 import { checkKeys, inputError } from "../../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
 import { ownOpening } from "../../../../client/modules/own_opening.ts";
 import { formatPercent, parsePercent } from "../../../../client/units.ts";
+import { findMarket, formatGrains, formatSize, parseSize } from "../../../client/catalog.ts";
 import { decimalOf, type MarketName, SEND_KEYS } from "../../../client/markets/context.ts";
 import {
   deposit,

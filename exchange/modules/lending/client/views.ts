@@ -1,8 +1,8 @@
 /** The lending module's answers in symbols and decimals. The SDK and the dashboard share them. */
 
-import { type Catalog, findMarket, findTradedAsset, formatGrains, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
 import { formatPercent } from "../../../../client/units.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
+import { type Catalog, findMarket, findTradedAsset, formatGrains, formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import type { lending } from "../api.ts";
 
 type Queries = typeof lending.queries;

@@ -1,8 +1,8 @@
 /** UP15: compares the collateral of a venue file with a chain. A later plan leaves listed collateral as it is, so the venue changes it. */
 
-import { formatGrains } from "../../../../client/catalog.ts";
 import { succeeded } from "../../../../command/sdk/client.ts";
 import { formatPercent } from "../../../../types/assets/units.ts";
+import { formatGrains } from "../../../client/catalog.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { lending } from "../api.ts";

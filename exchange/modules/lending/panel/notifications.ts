@@ -1,9 +1,9 @@
 /** LG13: words the forced sales and seizures of an account's collateral. It is pure. */
 
-import type { Catalog } from "../../../../client/catalog.ts";
 import { EVENTS_READ, eventsReaderOf, type Notification, stampOf } from "../../../../client/dashboard/notifications.ts";
-import { sizeText } from "../../../../client/dashboard/units.ts";
 import { t } from "../../../../types/schema/index.ts";
+import type { Catalog } from "../../../client/catalog.ts";
+import { sizeText } from "../../../client/dashboard/units.ts";
 import { isShownWith } from "../../margin/client/subaccounts.ts";
 import { cashText } from "../../markets/panel/numbers.ts";
 

@@ -1,7 +1,6 @@
 /** The user's part of a pool: shares, collateral and debt, and the forms that change them. */
 
 import { useEffect } from "preact/hooks";
-import { type Catalog, formatGrains, type MarketInfo, parseGrains, parseSize, type TradedAsset } from "../../../../client/catalog.ts";
 import { SendButton, SendingNote } from "../../../../client/dashboard/look/send_button.tsx";
 import { sendTask } from "../../../../client/dashboard/sending.ts";
 import type { Done } from "../../../../client/dashboard/session.ts";
@@ -10,6 +9,7 @@ import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { capitalized, grouped } from "../../../../client/dashboard/words.ts";
 import { InputError } from "../../../../client/units.ts";
 import { t } from "../../../../types/schema/index.ts";
+import { type Catalog, formatGrains, type MarketInfo, parseGrains, parseSize, type TradedAsset } from "../../../client/catalog.ts";
 import { useSubaccountOf } from "../../margin/panel/screen/use_accounts.ts";
 import { Figures, fundsIn } from "../../margin/panel/shown.tsx";
 import { fieldsOf, Status, useActivity } from "../../markets/panel/activity.tsx";

@@ -1,13 +1,13 @@
 /** The page of lending: each pool with its rates, and the assets that serve as collateral for it. */
 
-import type { Catalog } from "../../../../client/catalog.ts";
 import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { grouped } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
+import type { Catalog } from "../../../client/catalog.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { Figures, fundsIn, Table } from "../../margin/panel/shown.tsx";
 import { lending } from "../api.ts";
 import { collateralViewOf, poolViewOf, type StoredCollateral, type StoredPool } from "../client/views.ts";

@@ -1,9 +1,9 @@
 /** The money and the settings of a margin account. Only its owner can change them, never an agent (X10). */
 
-import { formatGrains } from "../../../../client/catalog.ts";
 import { checkKeys, inputError, show } from "../../../../client/modules/errors.ts";
 import type { OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
 import { ownOpening } from "../../../../client/modules/own_opening.ts";
+import { formatGrains } from "../../../client/catalog.ts";
 import { openSubaccount } from "../../../client/market_operations.ts";
 import { SEND_KEYS } from "../../../client/markets/context.ts";
 import { notSent } from "../../../client/markets/orders.ts";

@@ -1,14 +1,15 @@
 /** X235: orders with a size in the quote asset or a leverage, brackets, and what cancelling and amending do to a bracket. */
 
-import { type MarketInfo, parseSize } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError } from "../../../../client/modules/errors.ts";
 import type { OperationOptions, ProvableReceipt } from "../../../../client/modules/interface.ts";
 import { parsePercent } from "../../../../client/units.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
+import { type MarketInfo, parseSize } from "../../../client/catalog.ts";
 import { type Amendment, amendedOf } from "../../../client/markets/amend.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
 import { type CancelRequest, cancel, outcomeOf } from "../../../client/markets/orders.ts";
+import { readMarkets } from "../../../client/terms.ts";
 import { flagOf, type MarginContext, type OfAnyAccount } from "./context.ts";
 import { FOR_AMENDING, FOR_PLACING, isUnlinkedExitOf, mayBeUnlinkedExit, unusedExitsOf } from "./earlier_chains.ts";
 import { exitsOf } from "./exits.ts";
@@ -145,7 +146,7 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
 
 type ReadBook = (context: MarginContext, market: number) => Promise<MarginState["book"]>;
 
-const readDepth: ReadBook = ({ client }, market) => client.read((rpc) => rpc.book({ market, depth: PREVIEW_DEPTH }));
+const readDepth: ReadBook = ({ client }, market) => readMarkets(client, (rpc) => rpc.book({ market, depth: PREVIEW_DEPTH }));
 
 /** CL47: no request names the market of an encrypted order. Only the largest order depends on the depth, so that reads every book. */
 function bookReaderFor({ sealed, mode, size, leverage }: PerpetualOrder): ReadBook {

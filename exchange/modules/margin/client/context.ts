@@ -1,6 +1,5 @@
 /** What the methods of `client.margin` share: the markets' context with margin's defaults, and reads of the module. */
 
-import { findMarket, findTradedAsset, type MarketInfo, parseGrains, type TradedAsset } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
@@ -17,6 +16,7 @@ import { InputError } from "../../../../client/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import type { SubaccountId } from "../../../../types/markets/terms.ts";
+import { findMarket, findTradedAsset, type MarketInfo, parseGrains, type TradedAsset } from "../../../client/catalog.ts";
 import { decimalOf, isZero, type MarketName, MarketsContext, type OfSubaccount, wholeNumberOf } from "../../../client/markets/context.ts";
 import { notPerpetual } from "../../../client/markets/orders.ts";
 import { margin as api } from "../api.ts";

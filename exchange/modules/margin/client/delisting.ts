@@ -1,8 +1,8 @@
 /** A change of tick (X274) and a settlement price (X275) in the module's units. Both are checked as the chain would check them now, since
  *  it does so only when the announcement is due. The functions throw InputError. */
 
-import { formatGrains, formatPrice, type MarketInfo, parsePrice } from "../../../../client/catalog.ts";
 import { digitsOf, InputError, parseCount, parseDecimal, stepOfDecimals } from "../../../../client/units.ts";
+import { formatGrains, formatPrice, type MarketInfo, parsePrice } from "../../../client/catalog.ts";
 import { SIZE_DECIMALS_MAX } from "../wire/contracts.ts";
 import { GROWN_LOT_UNITS_MAX, planTickChange } from "../wire/tick_change.ts";
 import type { StoredContract } from "./views.ts";

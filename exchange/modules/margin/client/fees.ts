@@ -1,11 +1,11 @@
 /** X239: the fee tiers of derivatives in decimals: an account's rates, and the venue's changes. */
 
-import { findMarket, formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../../client/modules/interface.ts";
 import { formatPercent, parsePercent } from "../../../../client/units.ts";
 import { ZERO_HASH } from "../../../../types/ids.ts";
+import { findMarket, formatGrains, type TradedAsset } from "../../../client/catalog.ts";
 import { decimalOf, SEND_KEYS } from "../../../client/markets/context.ts";
 import { featuresOf, requireFeature } from "../../../client/markets/features.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";

@@ -1,9 +1,9 @@
 /** Finds the insurance fund of a delisted contract, and takes it out (X335). */
 
-import { findTradedAsset, formatGrains } from "../../../../client/catalog.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../../client/modules/interface.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
+import { findTradedAsset, formatGrains } from "../../../client/catalog.ts";
 import { SEND_KEYS } from "../../../client/markets/context.ts";
 import { oracles } from "../../oracles/api.ts";
 import { FEEDS_MAX } from "../../oracles/wire/feeds.ts";

@@ -1,8 +1,8 @@
 /** The history of margin accounts and perpetuals in symbols and decimals. It loads no declaration and no codec. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
 import { formatUnits } from "../../../../client/units.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import { valueOfLots } from "../../../client/markets/history_views.ts";
 import type { ContractHour, EndedTrigger, FillKind, FundingPayment, MarginFill } from "../wire/history_routes.ts";
 import { optionsViewOf } from "./view_parts.ts";

@@ -1,6 +1,5 @@
 /** X284: who lost what between two heights, measured against the true prices. All of it is one node's word (CL6). */
 
-import { findMarket, formatGrains, type MarketInfo, parsePrice, type TradedAsset } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { EventMethod } from "../../../../client/modules/interface.ts";
@@ -9,6 +8,7 @@ import type { Fields } from "../../../../types/modules/declaration.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { PAGE_COUNT_MAX } from "../../../../types/rpc/module_routes.ts";
 import { HEIGHT_MAX } from "../../../../types/rpc/values.ts";
+import { findMarket, formatGrains, type MarketInfo, parsePrice, type TradedAsset } from "../../../client/catalog.ts";
 import { decimalOf, wholeNumberOf } from "../../../client/markets/context.ts";
 import { HISTORY_PAGE_MAX } from "../../../types/markets/history_routes.ts";
 import { lending } from "../../lending/api.ts";

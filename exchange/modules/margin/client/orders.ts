@@ -1,6 +1,5 @@
 /** Orders, triggers and takeovers in decimals. An agent may send all of them. */
 
-import { findMarket, formatSize, parseSize } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError } from "../../../../client/modules/errors.ts";
 import type { ProvableReceipt, ReadOptions, Receipt, TransactionOptions, WaitOptions } from "../../../../client/modules/interface.ts";
@@ -8,6 +7,7 @@ import { idOf } from "../../../../client/modules/session.ts";
 import { shareWithTurn } from "../../../../client/modules/turns.ts";
 import { parsePercent } from "../../../../client/units.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
+import { findMarket, formatSize, parseSize } from "../../../client/catalog.ts";
 import { placeOrder } from "../../../client/market_operations.ts";
 import { previewOrder } from "../../../client/market_preview.ts";
 import { cancelById, onFailure, URGENT } from "../../../client/markets/cancel.ts";

@@ -1,9 +1,9 @@
 /** X461: the methods that name no market, and so concern subaccount 1 and those that products have to themselves. */
 
-import { type Catalog, findMarket } from "../../../../client/catalog.ts";
 import { ClientError, checkKeys, inputError } from "../../../../client/modules/errors.ts";
 import type { ReadOptions, Receipt, WaitOptions } from "../../../../client/modules/interface.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { type Catalog, findMarket } from "../../../client/catalog.ts";
 import { onFailure, URGENT } from "../../../client/markets/cancel.ts";
 import { withRetry } from "../../../client/markets/retry.ts";
 import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/views.ts";

@@ -1,8 +1,8 @@
 /** Sizes an order in a perpetual, and computes its fees, margin and liquidation price before it is sent, by the chain's rules (X30, X35,
  *  X36). It is pure, and loads no declaration and no codec. Each function throws InputError. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../../client/catalog.ts";
 import { formatSteps, InputError, parseDecimal, parsePercent, type Step, stepOfDecimals } from "../../../../client/units.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import {
   bestPriceFor,
   type OrderPreview,

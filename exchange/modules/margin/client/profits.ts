@@ -1,8 +1,8 @@
 /** What can leave a margin account now and later (X160), the venue's waiting time, and the guardian's freeze (X161). */
 
-import { findTradedAsset, formatGrains } from "../../../../client/catalog.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
+import { findTradedAsset, formatGrains } from "../../../client/catalog.ts";
 import { SEND_KEYS } from "../../../client/markets/context.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";

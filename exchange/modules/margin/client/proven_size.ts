@@ -1,9 +1,9 @@
 /** CL61: sizes that follow from a value, a share or a leverage, for a client that does not trust its node. A node's figures can then only
  *  make an order smaller. */
 
-import { formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { orThrow } from "../../../../client/modules/errors.ts";
+import { formatPrice, formatSize, type MarketInfo } from "../../../client/catalog.ts";
 import { markIn, provenMarks } from "../../../client/markets/proven_marks.ts";
 import type { ProvenMarks } from "../../../client/terms_proof.ts";
 import type { MarginContext } from "./context.ts";

@@ -1,12 +1,12 @@
 /** Reads of contracts, accounts and risk. Only `provePosition` is verified; the rest is one node's word (CL6). */
 
-import { findMarket, findTradedAsset, formatGrains, formatPrice, formatSize, type MarketInfo, tickOf } from "../../../../client/catalog.ts";
 import { checkKeys, orThrow } from "../../../../client/modules/errors.ts";
 import { fail } from "../../../../client/modules/failures.ts";
 import type { ReadOptions } from "../../../../client/modules/interface.ts";
 import type { Height } from "../../../../types/ids.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
 import { PAGE_COUNT_MAX } from "../../../../types/rpc/module_routes.ts";
+import { findMarket, findTradedAsset, formatGrains, formatPrice, formatSize, type MarketInfo, tickOf } from "../../../client/catalog.ts";
 import { type MarketName, wholeNumberOf } from "../../../client/markets/context.ts";
 import { oracles } from "../../oracles/api.ts";
 import { LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";

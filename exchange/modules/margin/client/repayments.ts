@@ -1,9 +1,9 @@
 /** After a wrong index: who lost what (X284), and the repayment from an insurance fund (X283). */
 
-import { formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../../client/modules/interface.ts";
 import { idOf } from "../../../../client/modules/session.ts";
+import { formatGrains, type TradedAsset } from "../../../client/catalog.ts";
 import { type MarketName, SEND_KEYS } from "../../../client/markets/context.ts";
 import { governAll } from "../../venue/client/govern.ts";
 import type { AnnounceResult } from "../../venue/client/index.ts";

@@ -1,7 +1,7 @@
 /** X460: which subaccount holds a product unless its owner names one. The SDK, the commands, the pages and the gateways all ask here.
  *  The numbers are fixed, so that two programs of one owner agree without a search. It is pure, and loads no codec. */
 
-import type { MarketInfo } from "../../../../client/catalog.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
 import type { Product } from "../wire/query_outputs.ts";
 import { MARGIN_SUBACCOUNT } from "./terms.ts";
 

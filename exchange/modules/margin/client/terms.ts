@@ -1,8 +1,8 @@
 /** Turns orders and triggers in decimals into ticks and lots, for the SDK and the dashboard alike. Each function throws InputError. */
 
-import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../../client/catalog.ts";
 import { InputError } from "../../../../client/units.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
+import { formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { priceBeyond } from "../../../client/market_preview.ts";
 import { TRIGGERS_MAX } from "../wire/contracts.ts";
 import { chosenOptionsOf } from "../wire/trigger_options.ts";

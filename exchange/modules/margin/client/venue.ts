@@ -1,10 +1,10 @@
 /** Listing and governing contracts in decimals (X29). An announcement waits for days, so its terms are validated before it is sent. */
 
-import { findTradedAsset, formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
 import { digitsOf, formatPercent, InputError, parseCount, parseDecimal, parsePercent, stepOfDecimals } from "../../../../client/units.ts";
+import { findTradedAsset, formatGrains, type TradedAsset } from "../../../client/catalog.ts";
 import { decimalOf, type MarketName, SEND_KEYS } from "../../../client/markets/context.ts";
 import { grainOf } from "../../../types/markets/listing.ts";
 import { type FeedView, oracles } from "../../oracles/client/index.ts";

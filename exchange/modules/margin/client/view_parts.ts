@@ -1,7 +1,7 @@
 /** The parts of the views that the trading page needs too. It loads them without the rest. */
 
-import { formatPrice, type MarketInfo } from "../../../../client/catalog.ts";
 import { formatSteps, stepOfDecimals } from "../../../../client/units.ts";
+import { formatPrice, type MarketInfo } from "../../../client/catalog.ts";
 import type { SomeTriggerOptions } from "../wire/trigger_options.ts";
 
 /** Rounded down to two decimals. */

@@ -1,6 +1,10 @@
 /** The margin module's responses in symbols and decimals. Prices and money are in the quote asset, sizes in the underlying, rates are
  *  percentages such as "0.01%", and times are in ms since 1970. It loads no declaration and no codec. */
 
+import { formatPercent } from "../../../../client/units.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import type { Side } from "../../../../types/markets/terms.ts";
+import type { InferShape } from "../../../../types/schema/index.ts";
 import {
   type Catalog,
   findMarket,
@@ -9,11 +13,7 @@ import {
   formatPrice,
   formatSize,
   type MarketInfo,
-} from "../../../../client/catalog.ts";
-import { formatPercent } from "../../../../client/units.ts";
-import type { AccountId } from "../../../../types/ids.ts";
-import type { Side } from "../../../../types/markets/terms.ts";
-import type { InferShape } from "../../../../types/schema/index.ts";
+} from "../../../client/catalog.ts";
 import type { margin } from "../api.ts";
 import { DISTANCE_BANDS_PPM } from "../wire/contracts.ts";
 import type { Product } from "../wire/query_outputs.ts";

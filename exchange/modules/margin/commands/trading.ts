@@ -2,7 +2,6 @@
 
 import { findMarket, margin, markets, type PerpetualOrderResult } from "../../../../client/index.ts";
 import { usageFailure } from "../../../../command/failure.ts";
-import { readCatalog } from "../../../../command/sdk/catalog.ts";
 import { clientOf } from "../../../../command/sdk/client.ts";
 import { type CommonInput, type InputOf, oneOf } from "../../../../command/sdk/command_input.ts";
 import { command } from "../../../../command/sdk/command_table.ts";
@@ -10,6 +9,7 @@ import type { CommandTable } from "../../../../command/sdk/commands.ts";
 import { printReceipt } from "../../../../command/sdk/sending.ts";
 import { readSigner } from "../../../../command/sdk/testnet_account.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
+import { readCatalog } from "../../../command/sdk/catalog.ts";
 import { asUsage, print } from "../../../command/sdk/trading.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "../../markets/commands/iceberg.ts";
 import {

@@ -1,7 +1,7 @@
 /** UP15: compares the section `perpetuals` of a venue file with a chain. */
 
-import { formatGrains, type MarketInfo, type TradedAsset } from "../../../../client/catalog.ts";
 import { digitsOf, formatPercent, formatUnits, parseDecimal, parseUnits } from "../../../../types/assets/units.ts";
+import { formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { announcementOf, venueAnnouncementOf, venueOperationOf } from "../../../types/venue/announcement.ts";
 import { reopeningOf, settingState } from "../../markets/commands/venue_changes.ts";

@@ -2,7 +2,6 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { type MarketInfo, parseGrains } from "../../../../client/catalog.ts";
 import { ask } from "../../../../client/dashboard/ask.ts";
 import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { accountOf } from "../../../../client/dashboard/explorer/responses.ts";
@@ -10,7 +9,8 @@ import { troubleOf } from "../../../../client/dashboard/feed/verdict.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { type Done, SessionContext, type Signed } from "../../../../client/dashboard/session.ts";
 import { createStore, useStore } from "../../../../client/dashboard/store.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
+import { type MarketInfo, parseGrains } from "../../../client/catalog.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { Status, useActivity } from "../../markets/panel/activity.tsx";
 import { AccountTitle, SeedForm } from "../../markets/panel/login.tsx";
 import { borrowTrader, restoreTrader, seedSession, trader } from "../../markets/panel/trader.ts";

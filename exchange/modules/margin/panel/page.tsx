@@ -1,8 +1,8 @@
 /** The dashboard's pages Markets and Perpetuals. Both are the trading screen, and differ only in the market that they open with. */
 
-import { isSettled } from "../../../../client/catalog.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
+import { isSettled } from "../../../client/catalog.ts";
 import { Host } from "./host.tsx";
 import { TradingScreen } from "./screen/screen.tsx";
 

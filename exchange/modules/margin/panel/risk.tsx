@@ -1,17 +1,17 @@
 /** The venue's view of the contracts in one asset: open interest, funds, and accounts by their distance to liquidation. One node's word. */
 
 import { useEffect, useState } from "preact/hooks";
-import { type Catalog, formatGrains, type MarketInfo, type TradedAsset } from "../../../../client/catalog.ts";
 import { ask } from "../../../../client/dashboard/ask.ts";
 import { after, whileSeen } from "../../../../client/dashboard/attention.ts";
 import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { dateText, grouped, numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
 import { objectOf } from "../../../../client/json.ts";
 import { t } from "../../../../types/schema/index.ts";
+import { type Catalog, formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { margin } from "../api.ts";
 import { bandNameOf, type ContractView, contractViewOf, readRisk, type StoredContract } from "../client/views.ts";
 import { Figures, fundsIn, orDash, Table } from "./shown.tsx";

@@ -17,6 +17,7 @@ import { MarketsContext } from "../../../client/markets/context.ts";
 import { featuresOf } from "../../../client/markets/features.ts";
 import { provenMarks } from "../../../client/markets/proven_marks.ts";
 import { isReduction } from "../../../client/markets/reduction.ts";
+import { readMarkets } from "../../../client/terms.ts";
 import { margin } from "../api.ts";
 import { FOR_AMENDING, FOR_PLACING, unusedExitsOf } from "../client/earlier_chains.ts";
 import { exitsOf } from "../client/exits.ts";
@@ -132,7 +133,9 @@ async function trade(sender: Sender, groups: readonly (readonly Step[])[]): Prom
   const cancels = unusedExitsOf(order, triggers).map((trigger): Step[] => [{ type: "cancelTrigger", trigger }]);
   if (cancels.length === 0) return sent;
   // An entry that ends without a fill would leave its take-profit and stop-loss behind, to close some later position.
-  const entry = await context.client.read((rpc) => rpc.order({ owner, number: subaccount, id, from: height })).catch(() => undefined);
+  const entry = await readMarkets(context.client, (rpc) => rpc.order({ owner, number: subaccount, id, from: height })).catch(
+    () => undefined,
+  );
   if (entry === undefined)
     return { ...sent, text: "The order was sent, but its result is unknown. If it was not filled, cancel its take-profit and stop-loss." };
   if (entry.status !== "gone" || entry.filledSize > 0 || (await doneOf(trade(sender, cancels))).isDone) return sent;

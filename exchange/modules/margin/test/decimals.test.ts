@@ -1,9 +1,9 @@
 /** The conversions between a user's decimals and the module's whole numbers, without a chain. */
 
 import t from "tap";
-import { catalogOf, findMarket, formatPrice, parseSize } from "../../../../client/catalog.ts";
 import { fail, unanswered } from "../../../../client/modules/failures.ts";
 import { decodeMarketOperation, encodeMarketOperation } from "../../../../types/markets/market_operation.ts";
+import { catalogOf, findMarket, formatPrice, parseSize } from "../../../client/catalog.ts";
 import { withExpiredSeries } from "../../../client/markets/expired_series.ts";
 import { triggerOf } from "../client/terms.ts";
 import { listingOf, termsOf } from "../client/venue.ts";

@@ -2,9 +2,9 @@
 
 import { mkdirSync } from "node:fs";
 import type { Test } from "tap";
-import { createRpc } from "../../../../client/rpc.ts";
 import type { Ledger } from "../../../../ledger/ledger.ts";
 import { appOf, fakeCore } from "../../../../test/node/rpc/fake_core.ts";
+import { createRpc } from "../../../client/market_rpc.ts";
 import { startMarkets } from "../../markets/node/service.ts";
 import { startMargin } from "../node/service.ts";
 import { type FixtureOptions, MarginFixture } from "../sim/fixture.ts";

@@ -1,7 +1,7 @@
 /** `previewPosition` against what the real ledger then does. */
 
 import t from "tap";
-import { catalogOf, findMarket, formatGrains, parsePrice, parseSize } from "../../../../client/catalog.ts";
+import { catalogOf, findMarket, formatGrains, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { marketsOf } from "../../markets/state/index.ts";
 import { leverageMaxOf, previewPosition } from "../client/preview.ts";
 import { bracketIdsOf, bracketOf } from "../client/terms.ts";

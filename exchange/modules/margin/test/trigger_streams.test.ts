@@ -1,8 +1,8 @@
 /** The changes of triggers on a real validator: over an order link and the event stream. */
 
 import t from "tap";
-import { followEvents } from "../../../../client/events.ts";
-import { openEventLink } from "../../../../client/links/events.ts";
+import { followEvents } from "../../../client/events.ts";
+import { openEventLink } from "../../../client/link_events.ts";
 import { FAST, serveVenue } from "./served_venue.ts";
 
 t.setTimeout(240_000);

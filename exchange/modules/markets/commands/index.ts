@@ -7,6 +7,7 @@ import { answered, baseUrlOf, type NodeChoice, REQUEST_DEADLINE_MS } from "../..
 import { marketsFromJson, marketsSchema } from "../../../../node/config/genesis_file.ts";
 import { marketParametersCodec } from "../../../../types/genesis.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
+import { readCatalog } from "../../../command/sdk/catalog.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
 import { findMarketsError, MARKETS_GENESIS_HINTS } from "../state/genesis_markets.ts";
 import { HISTORY_COMMANDS } from "./history.ts";
@@ -20,6 +21,10 @@ export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ subaccountFee: amountOf(-2), ...DEFAULT_MARKET_FIGURES }),
   planParameters,
   planDraft,
+  async planMarkets({ node }) {
+    const { markets } = await readCatalog({ node });
+    return markets.flatMap(({ market, symbol, series }) => (series === undefined && !symbol.includes(" ") ? { market, symbol } : []));
+  },
   table: {
     spot: {
       about: "trade in spot markets, and see their order books",

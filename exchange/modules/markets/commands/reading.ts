@@ -3,13 +3,13 @@
 import process from "node:process";
 import { type Fill, findMarket, type Rpc, verifyFill } from "../../../../client/index.ts";
 import { usageFailure } from "../../../../command/failure.ts";
-import { readCatalog } from "../../../../command/sdk/catalog.ts";
 import { ACCOUNT, type InputOf, integer, NODE, SIGNER } from "../../../../command/sdk/command_input.ts";
 import { command } from "../../../../command/sdk/command_table.ts";
 import type { CommandTable } from "../../../../command/sdk/commands.ts";
-import { answered, lightClientOf, type NodeChoice, rpcOf } from "../../../../command/sdk/node_option.ts";
+import { answered, lightClientOf, type NodeChoice } from "../../../../command/sdk/node_option.ts";
 import { readSigner } from "../../../../command/sdk/testnet_account.ts";
 import { bookViewOf } from "../../../client/markets/views.ts";
+import { marketRpcOf, readCatalog } from "../../../command/sdk/catalog.ts";
 import { asUsage, catalogToShow, marketNumberOf, print, type Reading } from "../../../command/sdk/trading.ts";
 import { MARKET, RAW, read, readerOf, SUBACCOUNT, type Trading } from "./options.ts";
 import * as raw from "./raw_text.ts";
@@ -38,7 +38,7 @@ export const READING_COMMANDS: CommandTable = {
       const all = async () => (await readCatalog(input)).markets.flatMap(({ market, series }) => (series === undefined ? market : []));
       const names = name === undefined ? await all() : [name];
       // Fails on a chain without the module, where no market could be opened either.
-      if (names.length === 0) answered(await rpcOf(input).markets(), input);
+      if (names.length === 0) answered(await marketRpcOf(input).markets(), input);
       const tickers = [];
       for (const each of names) tickers.push(await client.markets.ticker(each));
       return tickers;
@@ -57,7 +57,7 @@ export const READING_COMMANDS: CommandTable = {
     async run({ market: name, ...input }) {
       if (input.follow === true) return followBook(name, input);
       const market = await marketNumberOf(name, { name: "the market", node: input.node });
-      const levels = answered(await rpcOf(input).book({ market, depth: input.depth }), input);
+      const levels = answered(await marketRpcOf(input).book({ market, depth: input.depth }), input);
       const catalog = await catalogToShow(input, name);
       const view = catalog && asUsage(() => bookViewOf(findMarket(catalog, market), levels));
       const ceiling = catalog === undefined ? "" : text.describeCeilings(catalog, [{ market }]);
@@ -100,7 +100,7 @@ async function orders(options: Trading): Promise<void> {
 
 async function fills({ account, count, ...options }: InputOf<typeof FILLS>): Promise<void> {
   const owner = account ?? (await readSigner(options)).id;
-  const rpc = rpcOf(options);
+  const rpc = marketRpcOf(options);
   const page = answered(await rpc.fills({ account: owner, count }), options);
   const proven = options.prove === true ? await proveAll(rpc, options, page.fills) : undefined;
   const catalog = await catalogToShow(options);

@@ -14,12 +14,14 @@ import {
 import { usageFailure } from "../../../../command/failure.ts";
 import { clientOf, orFail, sent } from "../../../../command/sdk/client.ts";
 import type { Ending } from "../../../../command/sdk/commands.ts";
-import { answered, type NodeChoice, rpcOf } from "../../../../command/sdk/node_option.ts";
+import { answered, type NodeChoice } from "../../../../command/sdk/node_option.ts";
 import { exitCodeOfStatus, poll } from "../../../../command/sdk/outcome.ts";
 import { readSigner } from "../../../../command/sdk/testnet_account.ts";
 import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { orUndefined } from "../../../client/markets/context.ts";
 import { orderViewOf } from "../../../client/markets/views.ts";
+import { readMarkets } from "../../../client/terms.ts";
+import { marketRpcOf } from "../../../command/sdk/catalog.ts";
 import { catalogToShow, print } from "../../../command/sdk/trading.ts";
 import type { Trading } from "./options.ts";
 import * as raw from "./raw_text.ts";
@@ -35,7 +37,7 @@ const NOT_FOUND_POLLING = { countMax: 40, pauseMs: 50 };
 
 export async function sendRaw(options: Trading, ending: Ending, { by, order }: Sending): Promise<void> {
   const account = await readSigner(options);
-  const rpc = rpcOf(options);
+  const rpc = marketRpcOf(options);
   const { chainId, genesis } = answered(await rpc.genesis(), options);
   const { feeAsset: asset } = genesis.parameters;
   const { nonces, lease } = answered(await rpc.account({ account: account.id, asset }, { nonces: 0 }), options);
@@ -80,7 +82,7 @@ export async function found<Value>(ask: () => Promise<Answer<Value>>, isMeant = 
 
 /** X10: the subaccount that an agent trades for. Undefined if the account is not an agent. */
 export async function servedBy(account: AccountId, options: NodeChoice): Promise<SubaccountId | undefined> {
-  return answered(orUndefined(await rpcOf(options).agent(account)), options)?.serves;
+  return answered(orUndefined(await marketRpcOf(options).agent(account)), options)?.serves;
 }
 
 /** The market of an open order of `own`, or of the subaccount that its owner serves, in a state that includes `minHeight`. */
@@ -90,20 +92,20 @@ export async function marketOfOrder(
   options: Trading,
 ): Promise<number | undefined> {
   const client = clientOf(options);
-  const agent = await orFail(client.read(async (rpc) => orUndefined(await rpc.agent(own.owner)), { minHeight }));
-  const held = await orFail(client.read(async (rpc) => orUndefined(await rpc.subaccount(agent?.serves ?? own)), { minHeight }));
+  const agent = await orFail(readMarkets(client, async (rpc) => orUndefined(await rpc.agent(own.owner)), { minHeight }));
+  const held = await orFail(readMarkets(client, async (rpc) => orUndefined(await rpc.subaccount(agent?.serves ?? own)), { minHeight }));
   return held?.orders.find((order) => order.id === id)?.market;
 }
 
 /** Undefined if it is not open. */
 export async function findSubaccount(id: SubaccountId, options: NodeChoice): Promise<SubaccountAnswer | undefined> {
-  return answered(orUndefined(await rpcOf(options).subaccount(id)), options);
+  return answered(orUndefined(await marketRpcOf(options).subaccount(id)), options);
 }
 
 async function describeMinimum(market: MarketInfo | number, options: NodeChoice): Promise<string> {
   if (typeof market !== "number")
     return ` In ${market.symbol} the minimum is ${market.minimum} ${market.quote.symbol}, and --size counts lots of ${market.lotSize} ${market.base.symbol}.`;
-  const listed = await rpcOf(options).markets();
+  const listed = await marketRpcOf(options).markets();
   const terms = listed.ok ? listed.value.markets.find((each) => each.market === market) : undefined;
   return terms === undefined ? "" : ` ${raw.leastOrderIn(terms)}`;
 }

@@ -1,10 +1,10 @@
 /** The output of the market commands in symbols and decimals. */
 
-import { type Catalog, findMarket, findTradedAsset, formatPrice, type MarketInfo } from "../../../../client/catalog.ts";
 import type { Fill, IcebergProgress, OrderPreview, OrderResult, SubaccountAnswer } from "../../../../client/index.ts";
 import { formatTable } from "../../../../command/result.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { MarketState, Side } from "../../../../types/markets/terms.ts";
+import { type Catalog, findMarket, findTradedAsset, formatPrice, type MarketInfo } from "../../../client/catalog.ts";
 import * as views from "../../../client/markets/views.ts";
 import { totalHoldingsOf } from "../../../client/shards/holdings.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";

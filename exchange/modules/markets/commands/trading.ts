@@ -16,12 +16,12 @@ import {
 import { usageFailure } from "../../../../command/failure.ts";
 import { integerOf } from "../../../../command/options.ts";
 import { amountFieldsOf } from "../../../../command/sdk/amount_fields.ts";
-import { readCatalog } from "../../../../command/sdk/catalog.ts";
 import { type CommonInput, type InputOf, NODE, oneOf, required } from "../../../../command/sdk/command_input.ts";
 import { command } from "../../../../command/sdk/command_table.ts";
 import type { CommandTable, Ending } from "../../../../command/sdk/commands.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
 import { ORDER_MODES } from "../../../client/markets/orders.ts";
+import { readCatalog } from "../../../command/sdk/catalog.ts";
 import { asUsage, marketNumberOf, numberOf, print } from "../../../command/sdk/trading.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";

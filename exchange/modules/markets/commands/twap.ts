@@ -6,10 +6,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import { ClientError, findMarket, formatSize, type MarketInfo, type OrderResult, parsePrice, parseSize } from "../../../../client/index.ts";
 import { usageFailure } from "../../../../command/failure.ts";
 import { END_SIGNALS } from "../../../../command/run.ts";
-import { readCatalog } from "../../../../command/sdk/catalog.ts";
 import { duration, type InputOf, integer, oneOf } from "../../../../command/sdk/command_input.ts";
-import { answered, rpcOf } from "../../../../command/sdk/node_option.ts";
+import { answered } from "../../../../command/sdk/node_option.ts";
 import { bestPricesIn, createPretradeReader } from "../../../client/pretrade.ts";
+import { marketRpcOf, readCatalog } from "../../../command/sdk/catalog.ts";
 import { asUsage } from "../../../command/sdk/trading.ts";
 import { SLIPPAGE } from "./options.ts";
 import { describeOutcome } from "./text.ts";
@@ -94,7 +94,7 @@ export async function followTwap(input: InputOf<typeof TWAP> & { readonly reduce
     waitFor: (slice) => wait(msUntil(slice)),
     async lotsMin() {
       // CL47: a request for one book would announce each slice.
-      const book = bestPricesIn(answered(await readPretrade(rpcOf(input), {}), input), market.market);
+      const book = bestPricesIn(answered(await readPretrade(marketRpcOf(input), {}), input), market.market);
       const best = (side === "buy" ? book.asks : book.bids)[0]?.price;
       return best === undefined || (side === "buy" ? best > (limit ?? best) : best < (limit ?? best)) ? undefined : lotsMinAt(best);
     },

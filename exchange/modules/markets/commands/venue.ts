@@ -6,10 +6,11 @@ import { usageFailure } from "../../../../command/failure.ts";
 import { choiceOf } from "../../../../command/options.ts";
 import { type InputOf, integer, required } from "../../../../command/sdk/command_input.ts";
 import type { CommandTable } from "../../../../command/sdk/commands.ts";
-import { answered, rpcOf } from "../../../../command/sdk/node_option.ts";
+import { answered } from "../../../../command/sdk/node_option.ts";
 import type { MarketState } from "../../../../types/markets/terms.ts";
 import type { Auctions } from "../../../client/markets/venue.ts";
 import { marketViewOf } from "../../../client/markets/views.ts";
+import { marketRpcOf } from "../../../command/sdk/catalog.ts";
 import { warnOfCoarseTick } from "../../../command/sdk/coarse_tick.ts";
 import { catalogToShow } from "../../../command/sdk/trading.ts";
 import { venue as venueApi } from "../../../types/venue/venue.ts";
@@ -38,7 +39,7 @@ export const MARKET_COMMANDS: CommandTable = {
     about: "list the markets with their best prices and terms",
     input: RAW,
     examples: ["spot market list", "spot market list --json"],
-    run: async (_, input) => ({ list: answered(await rpcOf(input).markets(), input), catalog: await catalogToShow(input) }),
+    run: async (_, input) => ({ list: answered(await marketRpcOf(input).markets(), input), catalog: await catalogToShow(input) }),
     text: ({ list, catalog }) => (catalog === undefined ? raw.describeMarkets(list) : describeMarkets(catalog.markets.map(marketViewOf))),
     json: ({ list }) => list,
   }),

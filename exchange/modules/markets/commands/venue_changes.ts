@@ -1,11 +1,11 @@
 /** UP15: compares the section `spot` of a venue file with a chain. */
 
-import { formatGrains, type MarketInfo } from "../../../../client/catalog.ts";
 import { succeeded } from "../../../../command/sdk/client.ts";
 import { fetchAs } from "../../../../command/sdk/node_option.ts";
 import { formatPercent, InputError, trimZeros } from "../../../../types/assets/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { Admission, FeeLevel } from "../../../../types/markets/parameters.ts";
+import { formatGrains, type MarketInfo } from "../../../client/catalog.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { encodeFeeLevels, formatFeeLevel } from "../../../types/markets/fee_levels.ts";
 import { planListings, quoteAdmissionOf } from "../../../types/markets/listing.ts";

@@ -1,8 +1,8 @@
 /** The order book: asks above bids, with bars for the cumulative size, and a depth chart. Each price is a button that fills the order form. */
 
 import { useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../client/catalog.ts";
-import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import type { Level, ShownBook } from "./responses.ts";
 
 interface Depth extends Pick<Level, "price" | "size"> {

@@ -1,12 +1,12 @@
 /** The candle chart of a market, with the values of the candle under the pointer. The wheel, a pinch and two buttons zoom it. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../client/catalog.ts";
 import { ask } from "../../../../client/dashboard/ask.ts";
 import type { Band } from "../../../../client/dashboard/feed/testnet.ts";
 import { useScheme } from "../../../../client/dashboard/look/scheme.ts";
-import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { watch } from "../../../../client/dashboard/watch.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { type CandleChart, createCandleChart, type PriceLine } from "./candle_chart.ts";
 import { countToAsk, mergeCandles, type Span } from "./candle_window.ts";
 import { type Candle, candlesOf } from "./responses.ts";

@@ -2,6 +2,7 @@
 
 import { lazyPanel } from "../../../../client/dashboard/lazy_panel.tsx";
 import { integerOf, type JsonObject, objectOf } from "../../../../client/json.ts";
+import { fetchMarketWording } from "../../../client/dashboard/explorer/market_wording.ts";
 
 /** The configuration can activate markets too. */
 const isActive = (status: JsonObject): boolean =>
@@ -10,6 +11,12 @@ const isActive = (status: JsonObject): boolean =>
 const common = { group: "Trading", module: "markets", isActive } as const;
 
 export const panel = [
-  lazyPanel({ ...common, name: "Markets", pages: ["markets"], load: () => import("../../margin/panel/page.tsx") }),
+  lazyPanel({
+    ...common,
+    name: "Markets",
+    fetchWording: fetchMarketWording,
+    pages: ["markets"],
+    load: () => import("../../margin/panel/page.tsx"),
+  }),
   lazyPanel({ ...common, name: "Portfolio", pages: ["portfolio"], load: () => import("../../margin/panel/portfolio_page.tsx") }),
 ];

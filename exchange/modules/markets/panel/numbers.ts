@@ -1,7 +1,7 @@
 /** Formats money, prices and percentages for the trading pages. */
 
-import { formatGrains, type MarketInfo, type TradedAsset } from "../../../../client/catalog.ts";
 import { grouped } from "../../../../client/dashboard/words.ts";
+import { formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 
 export const orDash = (decimal: string | undefined): string => (decimal === undefined ? "–" : grouped(decimal));
 

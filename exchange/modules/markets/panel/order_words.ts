@@ -1,11 +1,11 @@
 /** Describes an order for the trader: what it will cost before it is sent, and what became of it afterwards. */
 
-import type { MarketInfo } from "../../../../client/catalog.ts";
-import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { capitalized, grouped } from "../../../../client/dashboard/words.ts";
 import { InputError } from "../../../../client/units.ts";
 import type { OrderMode } from "../../../../types/markets/market_operation.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { type OrderPreview, type PreviewedOrder, previewOrder } from "../../../client/market_preview.ts";
 import type { GoneReason } from "../../../types/markets/market_event.ts";
 import { priceIn, smallFundsIn, uncut } from "./numbers.ts";

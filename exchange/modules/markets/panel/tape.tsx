@@ -1,11 +1,11 @@
 /** The latest trades of a market. */
 
 import { useEffect, useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../client/catalog.ts";
 import { ask } from "../../../../client/dashboard/ask.ts";
-import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { watch } from "../../../../client/dashboard/watch.ts";
 import { clockText } from "../../../../client/dashboard/words.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { type Fill, fillsOf } from "./responses.ts";
 
 const EVERY_MS = 700;

@@ -8,6 +8,7 @@ import { type Answer, nodeLacks } from "../../../../client/http.ts";
 import type { Rpc } from "../../../../client/rpc.ts";
 import type { SubaccountId } from "../../../../types/markets/terms.ts";
 import { type ProvenEvent, type ProvenMarket, verifyHoldings, verifyMarketEvent, verifySlot } from "../../../client/market_proof.ts";
+import { withMarkets } from "../../../client/market_rpc.ts";
 import type { FillQuestion, HoldingsQuestion } from "./tasks.ts";
 
 export const tasks: Tasks = {
@@ -19,7 +20,7 @@ export const tasks: Tasks = {
 };
 
 async function checkFill(question: FillQuestion, node: Node): Promise<Verdict<ProvenEvent>> {
-  const proven = await verified(node, await node.rpc.marketEvent(question), verifyMarketEvent);
+  const proven = await verified(node, await withMarkets(node.rpc).marketEvent(question), verifyMarketEvent);
   if (!proven.ok) return proven;
   const { height, index, event } = proven.value;
   if (height !== question.height || index !== question.index || event.type !== "fill") return { ok: false, reason: "otherEvent" };
@@ -31,7 +32,7 @@ async function checkFill(question: FillQuestion, node: Node): Promise<Verdict<Pr
 }
 
 async function subaccountProof(rpc: Rpc, id: SubaccountId): Promise<Answer<CertifiedAccount | undefined>> {
-  const shown = await rpc.subaccount(id);
+  const shown = await withMarkets(rpc).subaccount(id);
   return shown.ok ? { ok: true, value: shown.value.certified } : shown;
 }
 

@@ -1,9 +1,7 @@
 /** Markets in decimals: from a genesis template to a ledger that trades, and the sizes that the ledger cannot represent. */
 
 import t from "tap";
-import { catalogOf, formatPrice, formatSize, parsePrice, parseSize } from "../../../../client/catalog.ts";
 import { genesisOf } from "../../../../client/genesis.ts";
-import { assetsOfGenesis } from "../../../../client/genesis_assets.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { findGenesisError } from "../../../../ledger/genesis_state.ts";
 import { genesisToJson, readGenesis, writeGenesis } from "../../../../node/config/genesis_file.ts";
@@ -14,6 +12,8 @@ import { fc } from "../../../../test/support/seeded.ts";
 import { formatUnits, InputError, trimZeros } from "../../../../types/assets/units.ts";
 import type { Genesis } from "../../../../types/genesis.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../../types/markets/parameters.ts";
+import { catalogOf, formatPrice, formatSize, parsePrice, parseSize } from "../../../client/catalog.ts";
+import { assetsOfGenesis } from "../../../client/genesis_catalog.ts";
 import { planListings } from "../../../types/markets/listing.ts";
 import { venueTemplateSchema } from "../../../venue_file/template_markets.ts";
 import { describe, fillsOf, MarketFixture, order, VENUE } from "./market_fixture.ts";

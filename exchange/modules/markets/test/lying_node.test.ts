@@ -1,12 +1,12 @@
 /** What a lying node can make `client.markets` sign. The client's transactions are recorded here, and not sent. */
 
 import t from "tap";
-import { catalogOf } from "../../../../client/catalog.ts";
 import { ClientError, orThrow } from "../../../../client/modules/errors.ts";
 import { unanswered } from "../../../../client/modules/failures.ts";
 import { ALICE, ISSUER } from "../../../../test/ledger/ledger_fixture.ts";
 import { TRANSACTION_KINDS } from "../../../../types/application.ts";
 import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
+import { catalogOf } from "../../../client/catalog.ts";
 import { markets } from "../../../client/markets/index.ts";
 import { quoteOrderId } from "../../../types/markets/markets.ts";
 import { venueTemplateSchema } from "../../../venue_file/template_markets.ts";

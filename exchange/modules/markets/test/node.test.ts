@@ -1,7 +1,6 @@
 /** What a node answers about markets, from a real ledger: every answer fits its description, and what is proven is believed by the client. */
 
 import t, { type Test } from "tap";
-import { createRpc } from "../../../../client/rpc.ts";
 import { createEventSource, type EventFilter } from "../../../../node/events/source.ts";
 import { siblingsOfEntry } from "../../../../node/history/receipts/entry_trees.ts";
 import type { StoredBlock } from "../../../../node/rpc/core.ts";
@@ -11,6 +10,7 @@ import { appOf, call, fakeCore, isFailure, judges, type NodeChange } from "../..
 import { hostedWith } from "../../../../test/support/modules.ts";
 import { Height } from "../../../../types/ids.ts";
 import { verifyFill, verifyHoldings, verifyMarketEvent } from "../../../client/market_proof.ts";
+import { createRpc } from "../../../client/market_rpc.ts";
 import { leastOrderIn } from "../commands/raw_text.ts";
 import { eventJson, streamedEvents } from "../node/event_json.ts";
 import { type MarketBlock, MarketEvents } from "../node/event_store.ts";

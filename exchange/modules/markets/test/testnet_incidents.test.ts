@@ -4,10 +4,10 @@ import { execFile } from "node:child_process";
 import process from "node:process";
 import { promisify } from "node:util";
 import t from "tap";
-import type { ChainEvent } from "../../../../client/events.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../../command/runtimes.ts";
 import type { TransactionHash } from "../../../../types/ids.ts";
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import type { ChainEvent } from "../../../client/events.ts";
 import { createIncidents } from "../sim/testnet/incidents.ts";
 import { planMarkets } from "../sim/testnet/options.ts";
 

@@ -1,8 +1,8 @@
 /** What the summary of a testnet says of its markets. */
 
 import t from "tap";
-import type { ChainEvent } from "../../../../client/events.ts";
 import type { TransactionHash } from "../../../../types/ids.ts";
+import type { ChainEvent } from "../../../client/events.ts";
 import { createMarketTally } from "../sim/testnet/tally.ts";
 
 const receipt = (hash: string, operationCodes: readonly number[]) => ({ type: "receipt", hash, operationCodes }) as ChainEvent;

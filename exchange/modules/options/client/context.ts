@@ -1,11 +1,11 @@
 /** What the methods of `client.options` share: margin's context, with series in the place of perpetuals. */
 
-import { findMarket, findTradedAsset, type MarketInfo } from "../../../../client/catalog.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ModuleClient, ProvableReceipt, ReadOptions, TransactionOptions } from "../../../../client/modules/interface.ts";
 import { InputError } from "../../../../client/units.ts";
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { findMarket, findTradedAsset, type MarketInfo } from "../../../client/catalog.ts";
 import type { MarketName } from "../../../client/markets/context.ts";
 import { EXPIRY_RULE, parseExpiry } from "../../../types/markets/series_symbols.ts";
 import { MarginContext, type OfAnyAccount } from "../../margin/client/context.ts";

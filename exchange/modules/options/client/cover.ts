@@ -1,7 +1,7 @@
 /** X440: what an order in a covered series takes of its account's cover. It is pure, and loads no codec. */
 
-import type { MarketInfo } from "../../../../client/catalog.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
 import { POSITION_UNITS_MIN } from "../../margin/wire/contracts.ts";
 import { type Holding, worstPayoffOf } from "../wire/cover.ts";
 import type { Output } from "./views.ts";

@@ -1,9 +1,9 @@
 /** Orders in series: the cover that one needs, and what its refusal means. */
 
-import { formatGrains, formatPrice, formatSize, parsePrice, parseSize } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { Side } from "../../../../types/markets/terms.ts";
+import { formatGrains, formatPrice, formatSize, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
 import type { OfMarginAccount } from "../../margin/client/context.ts";
 import * as orders from "../../margin/client/orders.ts";

@@ -1,20 +1,13 @@
 /** X67: vaults that sell covered puts, for their shareholders and their manager. */
 
-import {
-  findTradedAsset,
-  formatGrains,
-  formatPrice,
-  formatSize,
-  type MarketInfo,
-  parsePrice,
-  parseSize,
-} from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
+import { findTradedAsset, formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
 import { decimalOf, type MarketName, SEND_KEYS, wholeNumberOf } from "../../../client/markets/context.ts";
+import { readMarkets } from "../../../client/terms.ts";
 import { keysOf, type MarginRequest, type Moved, openingOf, ownAccount } from "../../margin/client/accounts.ts";
 import { grainsOf, subaccountOf } from "../../margin/client/context.ts";
 import { type MarginOrderResult, place } from "../../margin/client/orders.ts";
@@ -172,7 +165,7 @@ function checkPut({ series, symbol }: MarketInfo, stored: StoredVault & { readon
 
 /** X67: a vault orders only while half of the time between two auctions is left. */
 async function untilOrdersOpen({ client }: OptionsContext, market: MarketInfo): Promise<void> {
-  const { conditions, timeMs } = await client.read((rpc) => rpc.ticker(market));
+  const { conditions, timeMs } = await readMarkets(client, (rpc) => rpc.ticker(market));
   const { batchMs = 0, atMs = 0 } = conditions?.auction ?? {};
   if (batchMs < VAULT_BATCH_MS_MIN)
     throw inputError(`A vault sells only in auctions that are at least ${VAULT_BATCH_MS_MIN} ms apart, and ${market.symbol} has none.`);

@@ -1,10 +1,10 @@
 /** What the venue and its reporters do with series: listing, settling early, and reporting forwards and volatilities. */
 
-import { parsePrice, seriesOf } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, show } from "../../../../client/modules/errors.ts";
 import type { OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
 import { type Decimal, InputError, parseCount, stepOfDecimals } from "../../../../client/units.ts";
+import { parsePrice, seriesOf } from "../../../client/catalog.ts";
 import { decimalOf, type MarketName, SEND_KEYS, wholeNumberOf } from "../../../client/markets/context.ts";
 import { expiryNameOf } from "../../../types/markets/series_symbols.ts";
 import { flagOf } from "../../margin/client/context.ts";

@@ -2,6 +2,9 @@
  *  volatilities are percentages a year. It loads no declaration and no codec. Each function throws InputError if the catalog lacks a
  *  perpetual. */
 
+import { formatPercent, formatSteps, formatUnits, stepOfDecimals } from "../../../../client/units.ts";
+import type { AccountId } from "../../../../types/ids.ts";
+import type { InferShape } from "../../../../types/schema/index.ts";
 import {
   type Catalog,
   findMarket,
@@ -11,10 +14,7 @@ import {
   formatSize,
   type MarketInfo,
   seriesOf,
-} from "../../../../client/catalog.ts";
-import { formatPercent, formatSteps, formatUnits, stepOfDecimals } from "../../../../client/units.ts";
-import type { AccountId } from "../../../../types/ids.ts";
-import type { InferShape } from "../../../../types/schema/index.ts";
+} from "../../../client/catalog.ts";
 import { expiryNameOf, type SeriesTerms } from "../../../types/markets/series_symbols.ts";
 import { entryPriceOf, type MarginAccountId } from "../../margin/client/views.ts";
 import type { options } from "../api.ts";

@@ -1,6 +1,6 @@
 /** The option chain and the portfolio are read separately, and one page must show one mark for a series. It is pure. */
 
-import type { Catalog } from "../../../../client/catalog.ts";
+import type { Catalog } from "../../../client/catalog.ts";
 import type { Output } from "../client/views.ts";
 
 /** In ticks, by market. */

@@ -1,13 +1,13 @@
 /** The page of options: the chain of one expiry, the book and order ticket of one series, and a portfolio with its Greeks. */
 
-import type { MarketInfo } from "../../../../client/catalog.ts";
 import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../../client/dashboard/store.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { grouped } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
+import type { MarketInfo } from "../../../client/catalog.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { expiryNameOf, type SeriesTerms } from "../../../types/markets/series_symbols.ts";
 import { Host } from "../../margin/panel/host.tsx";
 import { Figures, orDash, Table } from "../../margin/panel/shown.tsx";

@@ -2,13 +2,13 @@
 
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { type Catalog, findTradedAsset } from "../../../../client/catalog.ts";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
-import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { capitalized, grouped } from "../../../../client/dashboard/words.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { t } from "../../../../types/schema/index.ts";
+import { type Catalog, findTradedAsset } from "../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import type { MarginAccountId } from "../../margin/client/views.ts";
 import { Figures, fundsIn, Table } from "../../margin/panel/shown.tsx";
 import { priceIn, signed } from "../../markets/panel/numbers.ts";

@@ -1,7 +1,7 @@
 /** The book and the order ticket of a series, and the trader's portfolio. */
 
-import { formatGrains, type MarketInfo } from "../../../../client/catalog.ts";
 import { useStore } from "../../../../client/dashboard/store.ts";
+import { formatGrains, type MarketInfo } from "../../../client/catalog.ts";
 import { subaccountFor } from "../../margin/client/subaccounts.ts";
 import { CloseButton } from "../../margin/panel/screen/closing.tsx";
 import type { Figure } from "../../margin/panel/screen/controls.tsx";

@@ -1,6 +1,6 @@
 /** The reporter's connection to the chain. X186: it waits for the plan that activates the oracles, and its client chooses the node (CL43). */
 
-import type { Client } from "../../../../client/index.ts";
+import type { Client } from "../../../../client/modules/client.ts";
 import { fail, unanswered } from "../../../../client/modules/failures.ts";
 import type { Nodes } from "../../../../client/modules/nodes.ts";
 import { pause } from "../../../../command/pause.ts";

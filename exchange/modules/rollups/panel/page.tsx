@@ -5,10 +5,10 @@ import { useResponse } from "../../../../client/dashboard/explorer/use_response.
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 
 const [LISTED_MAX, SHOWN_MAX] = [256, 10];
 const counts = { batches: t.u64, steps: t.u64, finalSteps: t.u64, queued: t.u64, taken: t.u64, refuted: t.u64, forced: t.u64 };

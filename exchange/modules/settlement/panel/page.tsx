@@ -3,10 +3,10 @@
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { countOf, dateText, numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 
 const legs = { giveAsset: t.u32, giveAmount: t.u128, wantAsset: t.u32, wantAmount: t.u128 };
 const offer = t.object({ offer: t.u64, ...legs, maker: t.account, taker: t.account, firmUntilMs: t.u64, isFirm: t.bool });

@@ -4,9 +4,9 @@ import { useResponse } from "../../../../client/dashboard/explorer/use_response.
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { Chart } from "../../../../client/dashboard/overview/chart.tsx";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { countOf, numberText, spanText } from "../../../../client/dashboard/words.ts";
 import { HUB } from "../../../../types/markets/root_limits.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { type ShardsResponse, shardsRoute } from "../../../types/shards/routes.ts";
 
 type Loaded = { readonly load: ShardsResponse; readonly symbolOf: (market: number) => string };

@@ -5,9 +5,9 @@ import { useResponse } from "../../../../client/dashboard/explorer/use_response.
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { dateText, numberText, shortHash } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 
 const [ACCOUNTS_MAX, EVENTS_MAX, SHOWN_MAX, EVERY_MS] = [50, 100, 20, 1_000];
 const key = { account: t.account, asset: t.u32 };

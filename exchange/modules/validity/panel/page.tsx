@@ -4,10 +4,10 @@ import { useResponse } from "../../../../client/dashboard/explorer/use_response.
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { momentText, numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
+import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { unrelatedPaymentsOf } from "../wire/groups.ts";
 import { SHAPE_NAMES, SHAPES } from "../wire/shapes.ts";
 

@@ -1,7 +1,7 @@
 /** `createClient(…).use(venue)`: announces and approves the venue's operations, and acts as its guardian (X64). The methods throw
  *  ClientError. */
 
-import { findAsset, findMarket } from "../../../../client/catalog.ts";
+import { findAsset } from "../../../../client/catalog.ts";
 import { parseId } from "../../../../client/keys.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
@@ -12,6 +12,7 @@ import { decodeMarketOperation } from "../../../../types/markets/market_operatio
 import type { MarketState } from "../../../../types/markets/terms.ts";
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
+import { findMarket } from "../../../client/catalog.ts";
 import { admitAsset, openMarket, setMarketState } from "../../../client/market_operations.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
 import { auctionsOf, listingOf, stateOf } from "../../../client/markets/venue.ts";

@@ -1,7 +1,7 @@
 /** Builds the operations of X330 to X333 from symbols and decimals. They are checked here, since the chain refuses them only when their
  *  announcement is due. */
 
-import { type Catalog, findAsset, findMarket, type MarketInfo } from "../../../../client/catalog.ts";
+import { findAsset } from "../../../../client/catalog.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
@@ -12,6 +12,7 @@ import { InputError, parsePercent, parseUnits } from "../../../../types/assets/u
 import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import { isKeylessAccountId } from "../../../../types/modules/table_layout.ts";
 import { accountRoute } from "../../../../types/rpc/chain.ts";
+import { type Catalog, findMarket, type MarketInfo } from "../../../client/catalog.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
 import { areFeeLevels, encodeFeeLevels, FEE_LEVELS_RULE, parseMakerFee } from "../../../types/markets/fee_levels.ts";
 import { planListings, unitMaxOf } from "../../../types/markets/listing.ts";

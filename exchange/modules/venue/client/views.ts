@@ -1,6 +1,5 @@
 /** Reads the venue's signers and announcements, and puts them in symbols and decimals. */
 
-import type { Catalog } from "../../../../client/catalog.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { ReadOptions } from "../../../../client/modules/interface.ts";
@@ -10,6 +9,8 @@ import { markets } from "../../../../types/markets/declaration.ts";
 import { MARKET_OPERATION_KINDS } from "../../../../types/markets/market_operation.ts";
 import { localErrorOf } from "../../../../types/modules/result_codes.ts";
 import { createCodeNames } from "../../../../types/transactions/result_codes.ts";
+import type { Catalog } from "../../../client/catalog.ts";
+import { readMarkets } from "../../../client/terms.ts";
 import { approversOf, decodeKeys, VENUE_OPERATIONS } from "../../../types/venue/announcement.ts";
 import { venue as api, type VenueState } from "../../../types/venue/venue.ts";
 import { margin } from "../../margin/api.ts";
@@ -72,7 +73,7 @@ export async function readEnacted(client: Client, options?: ReadOptions): Promis
   });
 }
 
-export const readCatalog = (client: Client): Promise<Catalog> => client.read((rpc) => rpc.catalog());
+export const readCatalog = (client: Client): Promise<Catalog> => readMarkets(client, (rpc) => rpc.catalog());
 
 export async function viewOf(client: Client, state: VenueState & { readonly height: Height }): Promise<VenueView> {
   const { threshold, guardian, delayMs, height, timeMs } = state;

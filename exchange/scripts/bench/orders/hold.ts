@@ -3,7 +3,8 @@
 
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Client } from "../../../../client/index.ts";
+import type { Client } from "../../../../client/modules/client.ts";
+import { MARKET_EVENTS } from "../../../client/events.ts";
 import { nextOrder } from "./clients.ts";
 import { evaluateHold, type Fills, type HoldReport, type Sample } from "./hold_verdict.ts";
 import { runLoad } from "./load.ts";
@@ -86,7 +87,7 @@ async function countFills(
   how: { readonly from: number; readonly signal: AbortSignal },
 ): Promise<void> {
   let last = { height: 0, index: 0 };
-  for await (const event of client.watch({ ...how, account: key.account.id, types: ["fill"] })) {
+  for await (const event of client.watch({ ...how, account: key.account.id, types: ["fill"] }, MARKET_EVENTS)) {
     if (event.type !== "fill") continue;
     if (event.height < last.height || (event.height === last.height && event.index <= last.index)) fills.repeated++;
     fills.lots += event.size;

@@ -2,7 +2,7 @@
 
 // The SDK imports these lazily, which would take more turns in the first run of a process than in later ones.
 import "../../../../client/floor_proof.ts";
-import "../../../../client/links/events.ts";
+import "../../../client/link_events.ts";
 import "../../../../client/links/order_link.ts";
 
 import { findPeer } from "../../../../command/peers.ts";

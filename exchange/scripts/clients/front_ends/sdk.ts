@@ -1,6 +1,7 @@
 /** `createClient` with `markets` and `margin`, as the manual uses it, and its event stream. */
 
 import { type Client, createClient } from "../../../../client/modules/client.ts";
+import { MARKET_EVENTS } from "../../../client/events.ts";
 import { markets } from "../../../client/markets/index.ts";
 import { margin } from "../../../modules/margin/client/index.ts";
 import { bracketIdsOf } from "../../../modules/margin/client/terms.ts";
@@ -81,7 +82,7 @@ export function openSdk({ options, random, isSpot, symbol }: Access, world: Worl
 function follow(client: Client, world: World): NonNullable<FrontEnd["events"]> {
   const events = { keys: [] as string[], hasEnded: false };
   async function read(): Promise<void> {
-    for await (const event of client.watch({ account: client.account, from: 1, types: ["fill", "rested", "gone"] }))
+    for await (const event of client.watch({ account: client.account, from: 1, types: ["fill", "rested", "gone"] }, MARKET_EVENTS))
       if ("index" in event) events.keys.push(eventKeyOf(event));
   }
   /** CL13: a 404 before the stream has ever worked looks like a wrong address. The caller is told, and starts it again. */

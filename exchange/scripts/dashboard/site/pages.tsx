@@ -1,6 +1,7 @@
 /** The pages of the customers' site. Trading and the portfolio are the dashboard's own components. */
 
-import { findAsset, type MarketInfo, type TradedAsset } from "../../../../client/catalog.ts";
+import { findAsset } from "../../../../client/catalog.ts";
+import type { MarketInfo, TradedAsset } from "../../../client/catalog.ts";
 import type { InboxProps, SitePage, SitePageProps } from "../../../client/dashboard/customers/shell.tsx";
 import { moneyOf, type Source } from "../../../modules/custody/panel/transfers/context.ts";
 import { TransfersPage } from "../../../modules/custody/panel/transfers/page.tsx";

@@ -1,12 +1,12 @@
 /** A venue on the real ledger, without a node. A transaction's bytes are its number, and it is executed at most once. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { catalogOf, findMarket } from "../../../../client/catalog.ts";
 import { ClientError } from "../../../../client/index.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import { encodeOperations } from "../../../../client/modules/transactions.ts";
 import { notFound, pruned } from "../../../../node/rpc/http/errors.ts";
 import { ALICE } from "../../../../test/ledger/ledger_fixture.ts";
+import { catalogOf, findMarket } from "../../../client/catalog.ts";
 import { streamedEvents, typedEventJson } from "../../../modules/markets/node/event_json.ts";
 import { CASH, COIN, MarketFixture, TRADERS } from "../../../modules/markets/test/market_fixture.ts";
 

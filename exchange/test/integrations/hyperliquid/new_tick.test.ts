@@ -1,7 +1,7 @@
 /** The account's state while a perpetual gets a new tick, against a node in this process. */
 
 import t from "tap";
-import { findTradedAsset } from "../../../../client/catalog.ts";
+import { findTradedAsset } from "../../../client/catalog.ts";
 import { clearinghouseState } from "../../../integrations/hyperliquid/account_info.ts";
 import { chainOf } from "../../../integrations/hyperliquid/chain.ts";
 import { Leverages } from "../../../integrations/hyperliquid/leverage.ts";

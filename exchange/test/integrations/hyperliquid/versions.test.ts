@@ -3,7 +3,7 @@
 import { EventEmitter } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import t, { type Test } from "tap";
-import { catalogOf } from "../../../../client/catalog.ts";
+import { catalogOf } from "../../../client/catalog.ts";
 import { Leverages } from "../../../integrations/hyperliquid/leverage.ts";
 import { Listing } from "../../../integrations/hyperliquid/listing.ts";
 import { orderStatus } from "../../../integrations/hyperliquid/order_info.ts";

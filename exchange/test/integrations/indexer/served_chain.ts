@@ -1,8 +1,8 @@
 /** A chain in this process whose blocks the node's real route serves, and a day of business on it. */
 
-import { createRpc } from "../../../../client/rpc.ts";
 import { MODULES } from "../../../../modules/index.ts";
 import { appOf } from "../../../../test/node/rpc/fake_core.ts";
+import { createRpc } from "../../../client/market_rpc.ts";
 import { check } from "../../../integrations/indexer/check.ts";
 import { TABLES } from "../../../integrations/indexer/database/tables.ts";
 import { follow } from "../../../integrations/indexer/follow.ts";

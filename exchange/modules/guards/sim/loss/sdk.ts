@@ -1,8 +1,6 @@
 /** X545: the SDK's `guards` on the search's ledger. Its own code, the encoding and the limit of a transaction are real. Signing, nodes and
  *  proofs are left out. */
 
-import type { Catalog } from "../../../../../client/catalog.ts";
-import { assetsOfGenesis } from "../../../../../client/genesis_assets.ts";
 import type { Client } from "../../../../../client/modules/client.ts";
 import { ClientError, orThrow } from "../../../../../client/modules/errors.ts";
 import { fail } from "../../../../../client/modules/failures.ts";
@@ -14,6 +12,8 @@ import { assert } from "../../../../../types/assert.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../../../../types/limits.ts";
 import type { ModuleApi, Values } from "../../../../../types/modules/declaration.ts";
 import { localErrorsOf } from "../../../../../types/modules/result_codes.ts";
+import type { Catalog } from "../../../../client/catalog.ts";
+import { assetsOfGenesis } from "../../../../client/genesis_catalog.ts";
 import { activeOf, idOf } from "../../../margin/sim/fixture.ts";
 import { type GuardsClient, guards } from "../../client/index.ts";
 import type { Venue } from "./venue.ts";

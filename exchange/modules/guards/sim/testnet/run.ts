@@ -6,6 +6,7 @@ import { createSenders, eventsSince, readValue } from "../../../../../testnet/mo
 import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../../types/assert.ts";
 import { openSubaccount } from "../../../../client/market_operations.ts";
+import { readMarkets } from "../../../../client/terms.ts";
 import { UNIT } from "../../../../testnet/market_parameters.ts";
 import { margin } from "../../../margin/api.ts";
 import { guards } from "../../api.ts";
@@ -64,7 +65,7 @@ export async function startGuards({ runaway, wash }: GuardSettings, context: Mod
 
 async function topOf(reader: Trader, market: number): ReturnType<Venue["top"]> {
   try {
-    const { bids: [bid] = [], asks: [ask] = [] } = await reader.read((rpc) => rpc.book({ market, depth: 1 }));
+    const { bids: [bid] = [], asks: [ask] = [] } = await readMarkets(reader, (rpc) => rpc.book({ market, depth: 1 }));
     return bid && ask && { bid: bid.price, ask: ask.price };
   } catch (error) {
     if (error instanceof ClientError) return undefined;

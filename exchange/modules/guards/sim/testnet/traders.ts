@@ -5,6 +5,7 @@ import type { ModuleClient } from "../../../../../client/modules/interface.ts";
 import type { Senders } from "../../../../../testnet/modules/senders.ts";
 import type { AccountId } from "../../../../../types/ids.ts";
 import type { Side } from "../../../../../types/markets/terms.ts";
+import { MARKET_EVENTS } from "../../../../client/events.ts";
 import { cancelAllOrders, placeOrder } from "../../../../client/market_operations.ts";
 import { UNIT } from "../../../../testnet/market_parameters.ts";
 import type { margin } from "../../../margin/api.ts";
@@ -71,7 +72,7 @@ export function startWashers(venue: Venue, pairs: readonly (readonly [maker: Tra
   const bought = pairs.map(() => 0);
   let index = 0;
   async function follow(reader: Trader): Promise<void> {
-    for await (const event of reader.watch({ types: ["fill"], signal: senders.signal })) {
+    for await (const event of reader.watch({ types: ["fill"], signal: senders.signal }, MARKET_EVENTS)) {
       if (event.type !== "fill" || event.market !== market || event.buyer.id !== event.seller.id) continue;
       const at = event.buyer.id - FIRST_WASH_ID;
       if (bought[at] !== undefined) bought[at] += (event.taker === "buy" ? 1 : -1) * event.price * event.size * tickValue;

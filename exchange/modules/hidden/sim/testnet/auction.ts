@@ -1,7 +1,6 @@
 /** `--midpoint-orders` and `--hidden-orders`: traders send an encrypted order to each auction, and their fills are compared with a plain
  *  auction's (HO24). */
 
-import { formatPrice, formatSize } from "../../../../../client/catalog.ts";
 import { pause } from "../../../../../command/pause.ts";
 import type { FundedAccount } from "../../../../../testnet/load/transactions.ts";
 import { checkBooks, describeMoney, isHeld, moduleCheckOf } from "../../../../../testnet/modules/checks.ts";
@@ -10,6 +9,7 @@ import { readValue } from "../../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../../types/assert.ts";
 import { markets } from "../../../../../types/markets/declaration.ts";
+import { formatPrice, formatSize } from "../../../../client/catalog.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, quoteLayer } from "../../../../client/market_operations.ts";
 import { baseAssetOf, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/market_parameters.ts";
 import { oracles } from "../../../oracles/api.ts";

@@ -1,13 +1,13 @@
 /** `--private-margin` and `--price-drop` (PM13): owners deal in pairs. When the price falls, half of them are offline, the others renew
  *  their bands, and a taker takes over what lapses. */
 
-import { formatSize } from "../../../../../client/catalog.ts";
 import type { FundedAccount } from "../../../../../testnet/load/transactions.ts";
 import { checkBooks, describeMoney, isHeld } from "../../../../../testnet/modules/checks.ts";
 import type { ModuleReport } from "../../../../../testnet/modules/module_testnet.ts";
 import { eventsSince, readValue } from "../../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../../types/assert.ts";
+import { formatSize } from "../../../../client/catalog.ts";
 import { admitAsset } from "../../../../client/market_operations.ts";
 import { UNIT } from "../../../../testnet/market_parameters.ts";
 import { margin } from "../../../margin/api.ts";

@@ -1,11 +1,12 @@
 /** Runs the strategy against a chain: reads, decides and sends, one round at a time. It stores nothing, and outlasts its node (MM5). */
 
-import { findTradedAsset, formatGrains, type TradedAsset } from "../../../../../client/catalog.ts";
 import type { Client } from "../../../../../client/modules/client.ts";
 import { ClientError, orThrow } from "../../../../../client/modules/errors.ts";
 import { pause } from "../../../../../command/pause.ts";
+import { findTradedAsset, formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
 import { openSubaccount } from "../../../../client/market_operations.ts";
 import { featuresOf } from "../../../../client/markets/features.ts";
+import { readMarkets } from "../../../../client/terms.ts";
 import { grainOf } from "../../../../types/markets/listing.ts";
 import { MarginContext } from "../../client/context.ts";
 import { READ } from "../../client/reads.ts";
@@ -146,7 +147,7 @@ export class Maker {
   async #ordersBeside({ positions }: Observation["account"], signal: AbortSignal): Promise<Observation["orders"]> {
     if (positions.every(({ buys, sells }) => buys + sells > 0)) return [];
     const { client, account: owner } = this.#context;
-    const { orders } = await client.read((rpc) => rpc.subaccount({ owner, number: this.terms.subaccount }, { signal }), { signal });
+    const { orders } = await readMarkets(client, (rpc) => rpc.subaccount({ owner, number: this.terms.subaccount }, { signal }), { signal });
     return orders;
   }
 

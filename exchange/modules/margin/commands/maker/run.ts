@@ -1,7 +1,6 @@
 /** Runs `sealstone maker` until a signal ends it. */
 
 import process from "node:process";
-import { formatGrains } from "../../../../../client/catalog.ts";
 import { CommandFailure } from "../../../../../command/failure.ts";
 import { type JsonChoice, printResult } from "../../../../../command/result.ts";
 import { clientOf, printable, type TrustChoice } from "../../../../../command/sdk/client.ts";
@@ -11,6 +10,7 @@ import { type MetricsChoice, watchFeeFunds } from "../../../../../command/sdk/fe
 import { whenNodeIsUp, withLastingTrust } from "../../../../../command/sdk/restart.ts";
 import { readSigner, type SignerChoice } from "../../../../../command/sdk/testnet_account.ts";
 import { disableDebuggerSignal } from "../../../../../command/signals.ts";
+import { formatGrains } from "../../../../client/catalog.ts";
 import type { SettingsChoice } from "../../../../venue_file/program_settings.ts";
 import { readMakerFiles } from "./files.ts";
 import { connectMaker, type Maker } from "./maker.ts";

@@ -1,9 +1,9 @@
 /** LG13: words an account's fills, fired triggers, margin calls and forced closes. It is pure. */
 
-import type { Catalog, MarketInfo } from "../../../../../client/catalog.ts";
 import { eventsReaderOf, type Notification, type Placed, stampOf } from "../../../../../client/dashboard/notifications.ts";
-import { priceText, sizeText } from "../../../../../client/dashboard/units.ts";
 import { t } from "../../../../../types/schema/index.ts";
+import type { Catalog, MarketInfo } from "../../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { cashText, signed } from "../../../markets/panel/numbers.ts";
 import type { EndedTrigger, FillKind, MarginFill } from "../../wire/history_routes.ts";
 import { side } from "../../wire/query_outputs.ts";

@@ -1,9 +1,9 @@
 /** The panel beside the screen with the account's equity and margin. */
 
-import { findTradedAsset, type TradedAsset } from "../../../../../client/catalog.ts";
 import { usePolled } from "../../../../../client/dashboard/use_polled.ts";
 import { dateText } from "../../../../../client/dashboard/words.ts";
 import { t } from "../../../../../types/schema/index.ts";
+import { findTradedAsset, type TradedAsset } from "../../../../client/catalog.ts";
 import { cashText, orDash, percentText, signed, toneOf } from "../../../markets/panel/numbers.ts";
 import type { OwnedAccount } from "../../client/context.ts";
 import { needsPortfolioMargin, purposeOfSubaccount } from "../../client/subaccounts.ts";

@@ -1,7 +1,7 @@
 /** The steps that protect a position, and amend or cancel an order. It is pure. Each function may throw InputError. */
 
-import type { MarketInfo } from "../../../../../client/catalog.ts";
 import { InputError } from "../../../../../client/units.ts";
+import type { MarketInfo } from "../../../../client/catalog.ts";
 import { previewOrder } from "../../../../client/market_preview.ts";
 import { ORDER_ID_MAX } from "../../../../types/markets/markets.ts";
 import { unusedExitsOf } from "../../client/earlier_chains.ts";

@@ -1,7 +1,7 @@
 /** LG15: what stops an order before it is signed, and what the trader is asked first. It is pure. */
 
-import type { Catalog, MarketInfo } from "../../../../../client/catalog.ts";
-import { priceText } from "../../../../../client/dashboard/units.ts";
+import type { Catalog, MarketInfo } from "../../../../client/catalog.ts";
+import { priceText } from "../../../../client/dashboard/units.ts";
 import { isReduction } from "../../../../client/markets/reduction.ts";
 import { percentText } from "../../../markets/panel/numbers.ts";
 import type { StoredContract } from "../../client/views.ts";

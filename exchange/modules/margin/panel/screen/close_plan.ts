@@ -1,9 +1,9 @@
 /** LG15: turns the dialog that closes a position into a reduce-only order, and says what the book would fill. It is pure. */
 
-import { type MarketInfo, parsePrice, parseSize } from "../../../../../client/catalog.ts";
-import { priceText, sizeText } from "../../../../../client/dashboard/units.ts";
 import { capitalized } from "../../../../../client/dashboard/words.ts";
 import { InputError, parseDecimal } from "../../../../../client/units.ts";
+import { type MarketInfo, parsePrice, parseSize } from "../../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import type { NewOrder } from "../../../../client/market_operations.ts";
 import { priceBeyond } from "../../../../client/market_preview.ts";
 import { cashText, percentText, signed } from "../../../markets/panel/numbers.ts";

@@ -1,10 +1,10 @@
 /** The dialog that closes a position: whole or in part, at the market or at a limit. */
 
 import { useMemo, useState } from "preact/hooks";
-import { formatPrice } from "../../../../../client/catalog.ts";
 import { SendButton, SendingNote } from "../../../../../client/dashboard/look/send_button.tsx";
 import { useMaySend } from "../../../../../client/dashboard/sending.ts";
-import { priceText, sizeText } from "../../../../../client/dashboard/units.ts";
+import { formatPrice } from "../../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import type { Activity } from "../../../markets/panel/activity.tsx";
 import type { Sent, Step } from "../tasks.ts";
 import { nextOrderId } from "./changes.ts";

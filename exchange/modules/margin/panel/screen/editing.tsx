@@ -1,10 +1,10 @@
 /** The dialog with two fields that amends an order, or sets the take-profit and the stop-loss of a position. */
 
 import { useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../../client/catalog.ts";
 import { SendButton, SendingNote } from "../../../../../client/dashboard/look/send_button.tsx";
 import { refusalToSend } from "../../../../../client/dashboard/sending.ts";
 import { InputError } from "../../../../../client/units.ts";
+import type { MarketInfo } from "../../../../client/catalog.ts";
 import { Status, useActivity } from "../../../markets/panel/activity.tsx";
 import type { Sent, Step } from "../tasks.ts";
 import { questionOf } from "./checks.ts";

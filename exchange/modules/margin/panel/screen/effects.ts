@@ -1,8 +1,8 @@
 /** LG15: says what a dialog's steps will change. The sentences are made from the steps that are signed, so none can be left out. It is
  *  pure. */
 
-import type { MarketInfo } from "../../../../../client/catalog.ts";
-import { priceText, sizeText } from "../../../../../client/dashboard/units.ts";
+import type { MarketInfo } from "../../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { exitsOf, resizedLotsOf } from "../../client/exits.ts";
 import { placedOfOrder, placedOfTrigger, type Terms } from "../../client/order_terms.ts";
 import type { Step } from "../tasks.ts";

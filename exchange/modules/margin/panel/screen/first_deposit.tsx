@@ -1,8 +1,8 @@
 /** Says what an order still needs, and moves it there with one click. */
 
 import { useState } from "preact/hooks";
-import { formatGrains, type MarketInfo, parseGrains } from "../../../../../client/catalog.ts";
 import type { Side } from "../../../../../types/markets/terms.ts";
+import { formatGrains, type MarketInfo, parseGrains } from "../../../../client/catalog.ts";
 import type { Activity } from "../../../markets/panel/activity.tsx";
 import { cashText, uncut } from "../../../markets/panel/numbers.ts";
 import { Amount } from "./controls.tsx";

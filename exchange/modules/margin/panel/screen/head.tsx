@@ -1,14 +1,14 @@
 /** The head of the screen: the market's figures, and the searchable list of all markets. */
 
 import { useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../../client/catalog.ts";
 import { Table } from "../../../../../client/dashboard/look/table.tsx";
-import { priceText, sizeText } from "../../../../../client/dashboard/units.ts";
 import { usePolled } from "../../../../../client/dashboard/use_polled.ts";
 import { numberText } from "../../../../../client/dashboard/words.ts";
 import { formatPercent, formatUnits } from "../../../../../client/units.ts";
 import { t } from "../../../../../types/schema/index.ts";
+import type { MarketInfo } from "../../../../client/catalog.ts";
 import { MARKET_STATE_WORDS } from "../../../../client/dashboard/explorer/market_wording.ts";
+import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { grainsIn, percentText, priceIn, signed, toneOf } from "../../../markets/panel/numbers.ts";
 import type { Ticker } from "../../../markets/panel/responses.ts";
 import { leverageMaxOf } from "../../client/preview.ts";

@@ -1,10 +1,10 @@
 /** The histories of an account as rows, for the tables and for their CSV files. It is pure. */
 
-import { type Catalog, formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../../../client/catalog.ts";
 import { spelledOut } from "../../../../../client/dashboard/explorer/reasons.ts";
 import { capitalized, dateText, grouped } from "../../../../../client/dashboard/words.ts";
 import { formatUnits } from "../../../../../client/units.ts";
 import type { Side } from "../../../../../types/markets/terms.ts";
+import { type Catalog, formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
 import { orderHistoryRoute, tradeHistoryRoute } from "../../../../types/markets/history_routes.ts";
 import { signed, smallFundsIn, toneOf } from "../../../markets/panel/numbers.ts";
 import { FILL_WORDS } from "../../client/history_views.ts";

@@ -1,9 +1,9 @@
 /** The table of open orders and triggers, which can be amended and cancelled. */
 
-import { formatPrice, formatSize, type MarketInfo } from "../../../../../client/catalog.ts";
 import { Table } from "../../../../../client/dashboard/look/table.tsx";
-import { priceText, sizeText } from "../../../../../client/dashboard/units.ts";
 import { capitalized, dateText, numberText } from "../../../../../client/dashboard/words.ts";
+import { formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import { grainsIn } from "../../../markets/panel/numbers.ts";
 import { TRIGGER_WORDS } from "../../client/view_parts.ts";
 import type { StoredContract } from "../../client/views.ts";

@@ -1,7 +1,7 @@
 /** What the logged-in trader has, as one node reports it, and what follows from that. */
 
-import type { Catalog, TradedAsset } from "../../../../../client/catalog.ts";
 import type { AccountId } from "../../../../../types/ids.ts";
+import type { Catalog, TradedAsset } from "../../../../client/catalog.ts";
 import type { Held } from "../../../markets/panel/responses.ts";
 import type { Output } from "../../client/views.ts";
 import type { Pocket } from "../tasks.ts";

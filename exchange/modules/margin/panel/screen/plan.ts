@@ -1,10 +1,10 @@
 /** Turns what a trader has typed into the ticket into the steps to sign, and says what they will cost. It is pure. */
 
-import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, type TradedAsset } from "../../../../../client/catalog.ts";
 import { capitalized, grouped } from "../../../../../client/dashboard/words.ts";
 import { formatPercent, InputError, parseDecimal } from "../../../../../client/units.ts";
 import type { OrderMode } from "../../../../../types/markets/market_operation.ts";
 import type { Side } from "../../../../../types/markets/terms.ts";
+import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, type TradedAsset } from "../../../../client/catalog.ts";
 import { bestPriceFor, priceBeyond, SLIPPAGE_PPM } from "../../../../client/market_preview.ts";
 import { cashText, grainsIn, signed, smallFundsIn } from "../../../markets/panel/numbers.ts";
 import { type Estimate, estimateOf } from "../../../markets/panel/order_words.ts";

@@ -1,12 +1,12 @@
 /** The portfolio: what an account is worth, its margin, its realized profit over time, and the tables of the trading screen. */
 
 import { useState } from "preact/hooks";
-import { type Catalog, formatGrains, type TradedAsset } from "../../../../../client/catalog.ts";
 import { useSession } from "../../../../../client/dashboard/session.ts";
-import { useCatalog } from "../../../../../client/dashboard/use_catalog.ts";
 import { loadOn, usePolled } from "../../../../../client/dashboard/use_polled.ts";
 import { watchAudited } from "../../../../../client/dashboard/watch_account.ts";
 import { dateText } from "../../../../../client/dashboard/words.ts";
+import { type Catalog, formatGrains, type TradedAsset } from "../../../../client/catalog.ts";
+import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { cashText, signed, smallFundsIn, toneOf } from "../../../markets/panel/numbers.ts";
 import type { OwnedAccount } from "../../client/context.ts";
 import { fundingPaymentsRoute, marginFillsRoute } from "../../wire/history_routes.ts";

@@ -1,9 +1,9 @@
 /** The tables of positions and of balances, each with its proof. */
 
 import type { ComponentChildren } from "preact";
-import { formatPrice, type MarketInfo } from "../../../../../client/catalog.ts";
 import { Table } from "../../../../../client/dashboard/look/table.tsx";
-import { priceText, sizeText } from "../../../../../client/dashboard/units.ts";
+import { formatPrice, type MarketInfo } from "../../../../client/catalog.ts";
+import { priceText, sizeText } from "../../../../client/dashboard/units.ts";
 import type { Activity } from "../../../markets/panel/activity.tsx";
 import { grainsIn, percentText, priceIn, signed, toneOf, uncut } from "../../../markets/panel/numbers.ts";
 import { coveredLotsOf } from "../../client/order_terms.ts";

@@ -1,6 +1,6 @@
 /** Values an account, and sums its realized profit over time. It is pure. Money is in scaled base units of one quote asset. */
 
-import type { Catalog, TradedAsset } from "../../../../../client/catalog.ts";
+import type { Catalog, TradedAsset } from "../../../../client/catalog.ts";
 import type { Ticker } from "../../../markets/panel/responses.ts";
 import type { OwnedAccount } from "../../client/context.ts";
 import type { FundingPayment, MarginFill } from "../../wire/history_routes.ts";

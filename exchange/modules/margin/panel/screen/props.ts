@@ -1,8 +1,8 @@
 /** What a page that mounts the trading screen or the portfolio gives it. Keys come from `SessionContext`. */
 
 import type { ComponentChildren } from "preact";
-import type { Catalog, MarketInfo } from "../../../../../client/catalog.ts";
 import type { Done } from "../../../../../client/dashboard/session.ts";
+import type { Catalog, MarketInfo } from "../../../../client/catalog.ts";
 
 export interface ScreenProps {
   /** The URL prefix before `/v1`. */

@@ -1,6 +1,6 @@
 /** Values a margin account at the newest marks, by X30, X35 and X36. A node then need not send each account anew when a mark moves. */
 
-import type { Catalog } from "../../../../../client/catalog.ts";
+import type { Catalog } from "../../../../client/catalog.ts";
 import { initialMarginOf, isPlain, liquidationMarkOf, maintenanceMarginOf } from "../../client/preview.ts";
 import type { StoredContract } from "../../client/views.ts";
 import type { Health } from "./own.ts";

@@ -1,11 +1,11 @@
 /** The trading screen of spot markets and perpetuals, which the dashboard and the customers' site share. */
 
 import { useState } from "preact/hooks";
-import type { MarketInfo } from "../../../../../client/catalog.ts";
 import type { Band } from "../../../../../client/dashboard/feed/testnet.ts";
-import { sizeText } from "../../../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../../../client/dashboard/use_catalog.ts";
 import { capitalized } from "../../../../../client/dashboard/words.ts";
+import type { MarketInfo } from "../../../../client/catalog.ts";
+import { sizeText } from "../../../../client/dashboard/units.ts";
+import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { Book } from "../../../markets/panel/book.tsx";
 import type { PriceLine } from "../../../markets/panel/candle_chart.ts";
 import { SPANS_MS, type Span } from "../../../markets/panel/candle_window.ts";

@@ -1,13 +1,13 @@
 /** Signs actions through the session, and reports what became of them. */
 
 import { useMemo } from "preact/hooks";
-import type { MarketInfo, TradedAsset } from "../../../../../client/catalog.ts";
 import { refusalToSend, sendTask } from "../../../../../client/dashboard/sending.ts";
 import type { Done, Session, Signed } from "../../../../../client/dashboard/session.ts";
 import { useSession } from "../../../../../client/dashboard/session.ts";
 import { useStore } from "../../../../../client/dashboard/store.ts";
-import { fundsText } from "../../../../../client/dashboard/units.ts";
 import { loadJson, usePolled } from "../../../../../client/dashboard/use_polled.ts";
+import type { MarketInfo, TradedAsset } from "../../../../client/catalog.ts";
+import { fundsText } from "../../../../client/dashboard/units.ts";
 import { Status } from "../../../markets/panel/activity.tsx";
 import { outcomeText } from "../../../markets/panel/order_words.ts";
 import { outcomeOf } from "../../../markets/panel/responses.ts";

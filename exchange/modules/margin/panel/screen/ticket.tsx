@@ -1,14 +1,14 @@
 /** The order ticket of every market. It shows what the order will cost as it is typed. */
 
 import { useState } from "preact/hooks";
-import { formatPrice } from "../../../../../client/catalog.ts";
 import { Icon } from "../../../../../client/dashboard/look/icon.tsx";
 import { refusalToSend, useMaySend } from "../../../../../client/dashboard/sending.ts";
 import { useSession } from "../../../../../client/dashboard/session.ts";
-import { sizeText } from "../../../../../client/dashboard/units.ts";
 import { capitalized, grouped } from "../../../../../client/dashboard/words.ts";
 import { formatPercent } from "../../../../../client/units.ts";
 import type { OrderMode } from "../../../../../types/markets/market_operation.ts";
+import { formatPrice } from "../../../../client/catalog.ts";
+import { sizeText } from "../../../../client/dashboard/units.ts";
 import { useActivity } from "../../../markets/panel/activity.tsx";
 import { cashText, toneOf, uncut } from "../../../markets/panel/numbers.ts";
 import { leverageMaxOf } from "../../client/preview.ts";

@@ -1,10 +1,10 @@
 /** The dialog that moves money between the main account, spot and perpetuals, in one transaction. */
 
 import { useState } from "preact/hooks";
-import { formatGrains, parseGrains, type TradedAsset } from "../../../../../client/catalog.ts";
 import { SendButton, SendingNote } from "../../../../../client/dashboard/look/send_button.tsx";
-import { fundsText } from "../../../../../client/dashboard/units.ts";
-import { useCatalog } from "../../../../../client/dashboard/use_catalog.ts";
+import { formatGrains, parseGrains, type TradedAsset } from "../../../../client/catalog.ts";
+import { fundsText } from "../../../../client/dashboard/units.ts";
+import { useCatalog } from "../../../../client/dashboard/use_catalog.ts";
 import { Status, useActivity } from "../../../markets/panel/activity.tsx";
 import type { Pocket } from "../tasks.ts";
 import { Amount, Dialog, Figures } from "./controls.tsx";

@@ -1,13 +1,13 @@
 /** Follows the logged-in trader's subaccounts and balances. */
 
 import { useEffect, useState } from "preact/hooks";
-import type { TradedAsset } from "../../../../../client/catalog.ts";
 import { accountOf } from "../../../../../client/dashboard/explorer/responses.ts";
 import { useSession } from "../../../../../client/dashboard/session.ts";
 import { useStore } from "../../../../../client/dashboard/store.ts";
 import { loadAll, loadJson, loadOn, usePolled } from "../../../../../client/dashboard/use_polled.ts";
 import { pageFeed } from "../../../../../client/dashboard/watch.ts";
 import { t } from "../../../../../types/schema/index.ts";
+import type { TradedAsset } from "../../../../client/catalog.ts";
 import { heldOf } from "../../../markets/panel/responses.ts";
 import { isPlain } from "../../client/preview.ts";
 import { MARGIN_SUBACCOUNT } from "../../client/terms.ts";

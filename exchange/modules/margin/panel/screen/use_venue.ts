@@ -1,12 +1,12 @@
 /** Follows what is public: contracts, tickers and a book. */
 
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { isSettled, type MarketInfo } from "../../../../../client/catalog.ts";
 import { attention } from "../../../../../client/dashboard/attention.ts";
 import { useStore } from "../../../../../client/dashboard/store.ts";
 import { type Load, loadHistory, loadJson, usePolled } from "../../../../../client/dashboard/use_polled.ts";
 import { objectOf } from "../../../../../client/json.ts";
 import { t } from "../../../../../types/schema/index.ts";
+import { isSettled, type MarketInfo } from "../../../../client/catalog.ts";
 import { bookOf, type ShownBook, type Ticker, tickersOf } from "../../../markets/panel/responses.ts";
 import type { StoredContract } from "../../client/views.ts";
 import { contractsOutput } from "../../wire/query_outputs.ts";

@@ -10,6 +10,7 @@ import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
 import { assert } from "../../../../../types/assert.ts";
 import { formatUnits } from "../../../../../types/assets/units.ts";
 import { moduleAccountOf } from "../../../../../types/modules/table_layout.ts";
+import { MARKET_EVENTS } from "../../../../client/events.ts";
 import { admitAsset, cancelAllOrders, openSubaccount } from "../../../../client/market_operations.ts";
 import { UNIT } from "../../../../testnet/market_parameters.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
@@ -155,7 +156,7 @@ async function openInterest(given: {
 function watchFills(senders: Senders, reader: traders.Trader, perps: readonly traders.Perp[]): Fills {
   const fills: Fills = { count: 0, forced: [] };
   const listen = async (): Promise<void> => {
-    for await (const event of reader.watch({ types: ["fill"], signal: senders.signal })) {
+    for await (const event of reader.watch({ types: ["fill"], signal: senders.signal }, MARKET_EVENTS)) {
       if (event.type !== "fill") continue;
       const feed = perps.find(({ market }) => market === event.market)?.feed;
       if (feed === undefined) continue;

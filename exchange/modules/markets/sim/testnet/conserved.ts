@@ -3,12 +3,12 @@
 
 import { verifyAccount } from "../../../../../client/account_proof.ts";
 import { isNotFound } from "../../../../../client/http.ts";
-import type { Rpc } from "../../../../../client/rpc.ts";
 import { Unreadable } from "../../../../../testnet/modules/checks.ts";
 import type { TrustOf } from "../../../../../testnet/network/chain_trust.ts";
 import { MARKETS_ACCOUNT } from "../../../../../types/markets/parameters.ts";
 import type { SubaccountId } from "../../../../../types/markets/terms.ts";
 import { verifyHoldings } from "../../../../client/market_proof.ts";
+import type { ExchangeRpc } from "../../../../client/market_rpc.ts";
 
 const ATTEMPTS = 60;
 const PAUSE_MS = 250;
@@ -28,7 +28,7 @@ export interface AssetSums {
 }
 
 /** A node that hides a subaccount can only lower `held`. Throws Unreadable if the proofs cannot be had for one state. */
-export async function proveSums(rpc: Pick<Rpc, "subaccount" | "account">, books: MarketBooks): Promise<readonly AssetSums[]> {
+export async function proveSums(rpc: Pick<ExchangeRpc, "subaccount" | "account">, books: MarketBooks): Promise<readonly AssetSums[]> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const sums = await readSums(rpc, books);
     if (sums !== undefined) return sums;
@@ -48,7 +48,7 @@ export function findImbalance(sums: readonly AssetSums[], { knowsAll }: { readon
 }
 
 async function readSums(
-  rpc: Pick<Rpc, "subaccount" | "account">,
+  rpc: Pick<ExchangeRpc, "subaccount" | "account">,
   { subaccounts, assets, trustOf }: MarketBooks,
 ): Promise<readonly AssetSums[] | undefined> {
   const [shown, vaults] = await Promise.all([

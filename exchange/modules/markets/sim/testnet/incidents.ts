@@ -1,9 +1,9 @@
 /** Counts from one validator's events what a testnet's options provoke: traders that were shut out, auctions, and halted markets. */
 
-import type { ChainEvent } from "../../../../../client/events.ts";
 import { createBoundedMap } from "../../../../../types/collections/bounded_map.ts";
 import type { TransactionHash } from "../../../../../types/ids.ts";
 import { MARKET_CODES } from "../../../../../types/markets/codes.ts";
+import type { ChainEvent } from "../../../../client/events.ts";
 import type { MarketsSummary } from "./tally.ts";
 
 export interface Incidents {

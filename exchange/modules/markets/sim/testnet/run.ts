@@ -1,12 +1,12 @@
 /** Opens the markets of a testnet, starts the traders, and checks at the end that all money is conserved. */
 
-import { createRpc } from "../../../../../client/rpc.ts";
 import { loadSealingBackend } from "../../../../../node/machine/sealing_backend.ts";
 import { waitForSealingKey } from "../../../../../testnet/load/sealed_workload.ts";
 import { checkBooks, describeMoney, isHeld, Unreadable } from "../../../../../testnet/modules/checks.ts";
 import type { ModuleContext, ModuleRun } from "../../../../../testnet/modules/module_testnet.ts";
 import { createTrustOf } from "../../../../../testnet/network/chain_trust.ts";
 import { FEE_ASSET } from "../../../../../testnet/network/parameters.ts";
+import { createRpc } from "../../../../client/market_rpc.ts";
 import { baseAssetOf } from "../../../../testnet/market_parameters.ts";
 import { findImbalance, proveSums } from "./conserved.ts";
 import { DUST_SUBACCOUNTS } from "./dust.ts";

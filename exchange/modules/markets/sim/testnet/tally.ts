@@ -1,8 +1,8 @@
 /** Counts the traders' results from one validator's events: successful quotes, fills, and the latency of orders and transfers. */
 
-import type { ChainEvent } from "../../../../../client/events.ts";
 import { createBoundedMap } from "../../../../../types/collections/bounded_map.ts";
 import type { TransactionHash } from "../../../../../types/ids.ts";
+import type { ChainEvent } from "../../../../client/events.ts";
 import { TICK_VALUE, UNIT } from "../../../../testnet/market_parameters.ts";
 
 export interface MarketsSummary {

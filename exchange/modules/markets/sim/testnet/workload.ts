@@ -1,11 +1,9 @@
 /** Automatic traders on the markets of a testnet. Makers quote around a random walk, and takers send sealed orders. Everything is signed
  *  and sent as a user's program would do it. */
 
-import { followEvents } from "../../../../../client/events.ts";
 import type { Account } from "../../../../../client/keys.ts";
 import { type PreparedTransaction, signOpen } from "../../../../../client/open.ts";
 import { transfer } from "../../../../../client/operations.ts";
-import { createRpc, type Rpc } from "../../../../../client/rpc.ts";
 import { type Sealer, sealTransaction } from "../../../../../client/seal.ts";
 import { CommandFailure } from "../../../../../command/failure.ts";
 import { createEd25519Signer } from "../../../../../crypto/ed25519_sodium.ts";
@@ -22,6 +20,7 @@ import { Height } from "../../../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../../../types/markets/market_operation.ts";
 import type { SealingKey } from "../../../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../../../types/transactions/transaction.ts";
+import { followEvents } from "../../../../client/events.ts";
 import {
   admitAsset,
   cancelAfter,
@@ -31,6 +30,7 @@ import {
   placeOrder,
   quoteLayer,
 } from "../../../../client/market_operations.ts";
+import { createRpc, type ExchangeRpc } from "../../../../client/market_rpc.ts";
 import { createTrader, type TradeResult } from "../../../../client/trader.ts";
 import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/market_parameters.ts";
 import { QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
@@ -118,7 +118,7 @@ const DONE: ReadonlySet<string> = new Set(["ok", "assetAdmitted", "marketNumberW
 
 const accountOf = ({ account: id, seed }: FundedAccount): Account => ({ id, sign: createEd25519Signer(seed) });
 
-function rpcOf(targets: () => readonly LoadTarget[], index: number): Rpc {
+function rpcOf(targets: () => readonly LoadTarget[], index: number): ExchangeRpc {
   const serving = targets();
   const target = serving[index % serving.length];
   if (target === undefined) throw new CommandFailure("liveness", "no validator serves");
@@ -159,7 +159,7 @@ export function createMarketWorkload(options: MarketWorkloadOptions): MarketWork
     else if (answer.failure.type === "refused" && NONCE_REFUSALS.has(answer.failure.code)) await askNonce(trader, rpc);
   }
 
-  async function askNonce(trader: Trader, rpc: Rpc): Promise<void> {
+  async function askNonce(trader: Trader, rpc: ExchangeRpc): Promise<void> {
     const shown = await rpc.account({ account: trader.account.id, asset: FEE_ASSET }, { signal: ending.signal });
     const nonces = shown.ok ? shown.value.nonces : undefined;
     if (nonces !== undefined) trader.nonce = (nonces.used.at(-1) ?? nonces.base - 1) + 1;

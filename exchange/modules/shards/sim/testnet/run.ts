@@ -12,6 +12,7 @@ import type { AccountId } from "../../../../../types/ids.ts";
 import { HUB } from "../../../../../types/markets/root_limits.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, placeOrder } from "../../../../client/market_operations.ts";
 import { shards } from "../../../../client/shards/index.ts";
+import { readMarkets } from "../../../../client/terms.ts";
 import { baseAssetOf, DEPOSIT, LOT, TICK_VALUE, UNIT } from "../../../../testnet/market_parameters.ts";
 import { shardsRoute } from "../../../../types/shards/routes.ts";
 import { shards as api } from "../../api.ts";
@@ -118,7 +119,7 @@ async function follow(client: Client, signal: AbortSignal): Promise<void> {
  *  height that includes every client's. */
 async function subaccountsOf(clients: readonly Client[]) {
   const read = (client: Client, minHeight?: number) =>
-    client.read((rpc) => rpc.subaccount({ owner: client.account as AccountId, number: 0 }), { minHeight });
+    readMarkets(client, (rpc) => rpc.subaccount({ owner: client.account as AccountId, number: 0 }), { minHeight });
   const heights = await Promise.all(clients.map(async (client) => (await read(client)).height));
   return Promise.all(clients.map((client) => read(client, Math.max(...heights))));
 }

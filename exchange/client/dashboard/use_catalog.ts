@@ -1,11 +1,11 @@
 /** Keeps the chain's assets and markets up to date while a component shows them. */
 
 import { useEffect } from "preact/hooks";
-import { marketsRoute } from "../../exchange/types/markets/routes.ts";
+import { createStore, useStore } from "../../../client/dashboard/store.ts";
+import { watch } from "../../../client/dashboard/watch.ts";
+import { createRouteCaller } from "../../../client/route_caller.ts";
+import { marketsRoute } from "../../types/markets/routes.ts";
 import { type Catalog, catalogOf, fetchCatalog } from "../catalog.ts";
-import { createRouteCaller } from "../route_caller.ts";
-import { createStore, useStore } from "./store.ts";
-import { watch } from "./watch.ts";
 
 const EVERY_MS = 5_000;
 const EMPTY = catalogOf({ feeAsset: 0, assets: [] }, undefined);

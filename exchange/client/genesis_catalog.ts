@@ -1,9 +1,10 @@
 /** The assets that a chain begins with. The chain id covers their decimals and symbols, so a client needs no node's word for them. */
 
-import { parseSymbolList, symbols } from "../types/assets/symbols.ts";
-import type { Genesis } from "../types/genesis.ts";
-import type { Admission } from "../types/markets/parameters.ts";
-import { type AssetInfo, type Catalog, catalogOf } from "./catalog.ts";
+import type { AssetInfo } from "../../client/catalog.ts";
+import { parseSymbolList, symbols } from "../../types/assets/symbols.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import type { Admission } from "../../types/markets/parameters.ts";
+import { type Catalog, catalogOf } from "./catalog.ts";
 
 /** For `findAsset`. A symbol never names a second asset (SY2), so those of genesis stay valid. `rpc.catalog()` also has later ones. */
 export const assetsOfGenesis = (genesis: Genesis): { readonly assets: readonly AssetInfo[] } => catalogOfGenesis(genesis);

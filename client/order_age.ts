@@ -1,7 +1,7 @@
 /** CL25: finds the orders that have waited for their turn through an outage. A transaction's expiry counts only from its signing. */
 
-import { MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
-import type { Operation } from "../../types/transactions/transaction.ts";
+import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import type { Operation } from "../types/transactions/transaction.ts";
 
 const { place, quote } = MARKET_OPERATION_KINDS;
 

@@ -1,16 +1,16 @@
 /** AK14: what an account has in the modules that use its key outside transactions, and what that means for a change of keys. All is one
  *  node's word. The functions throw ClientError. */
 
-import { hidden } from "../../exchange/modules/hidden/api.ts";
-import { rollups } from "../../exchange/modules/rollups/api.ts";
-import { validity, validityV1 } from "../../exchange/modules/validity/api.ts";
-import type { AccountId } from "../../types/ids.ts";
-import type { Client } from "../modules/client.ts";
-import { ClientError, orThrow } from "../modules/errors.ts";
-import type { ModuleOperation, ReadOptions } from "../modules/interface.ts";
-import { moduleVersion } from "../modules/versions.ts";
-import type { Signer } from "../signer.ts";
-import { hasPresentKeys, publicKeyOf, viewSignersOf } from "./present_key.ts";
+import type { Client } from "../../../client/modules/client.ts";
+import { ClientError, orThrow } from "../../../client/modules/errors.ts";
+import type { ModuleOperation, ReadOptions } from "../../../client/modules/interface.ts";
+import { moduleVersion } from "../../../client/modules/versions.ts";
+import { hasPresentKeys, publicKeyOf, viewSignersOf } from "../../../client/rekey/present_key.ts";
+import type { Signer } from "../../../client/signer.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { hidden } from "../../modules/hidden/api.ts";
+import { rollups } from "../../modules/rollups/api.ts";
+import { validity, validityV1 } from "../../modules/validity/api.ts";
 
 /** A hidden account, or one of private transfers. `signs`: its owner signs something for it outside transactions. */
 interface PrivateAccount {

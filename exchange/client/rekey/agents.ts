@@ -1,16 +1,16 @@
 /** AK6: ends all agents of an account by its owner's signature. It needs nothing from the agents, and no module but the markets. */
 
-import { serve, setAgent } from "../../exchange/client/market_operations.ts";
-import { agentsRoute } from "../../exchange/types/markets/history_routes.ts";
-import type { AccountId } from "../../types/ids.ts";
-import { modulesRoute } from "../../types/rpc/module_routes.ts";
-import type { Operation } from "../../types/transactions/transaction.ts";
-import { type Answer, isUnavailable, orUndefined } from "../http.ts";
-import type { Client } from "../modules/client.ts";
-import { ClientError, inputError } from "../modules/errors.ts";
-import type { ReadOptions } from "../modules/interface.ts";
-import { builderUnbond } from "../operations.ts";
-import type { Rpc } from "../rpc.ts";
+import { type Answer, isUnavailable, orUndefined } from "../../../client/http.ts";
+import type { Client } from "../../../client/modules/client.ts";
+import { ClientError, inputError } from "../../../client/modules/errors.ts";
+import type { ReadOptions } from "../../../client/modules/interface.ts";
+import { builderUnbond } from "../../../client/operations.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { modulesRoute } from "../../../types/rpc/module_routes.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import { agentsRoute } from "../../types/markets/history_routes.ts";
+import { serve, setAgent } from "../market_operations.ts";
+import { type ExchangeRpc, withMarkets } from "../market_rpc.ts";
 
 const AGENTS_PER_TRANSACTION = 256;
 /** All that the site's two subaccounts can have. */
@@ -25,7 +25,7 @@ export async function revocationsOf(client: Client, id: AccountId, options: Read
 /** Operations that end the account's own roles. X10: the orders of an account that serves somebody concern that one's subaccount.
  *  AK15: a builder's first key could bid away its bond. */
 export async function leavingOf(client: Client, id: AccountId, options: ReadOptions): Promise<readonly Operation[]> {
-  const service = await readMarkets(client, (rpc) => rpc.agent(id), options);
+  const service = await readIfAny(client, (rpc) => rpc.agent(id), options);
   const asset = (await client.chain()).genesis.parameters.feeAsset;
   const { builder } = await client.read((rpc) => rpc.account({ account: id, asset }, { nonces: 0 }), options);
   const isBuilding = typeof builder === "object" && builder.unbondingHeight === undefined;
@@ -55,13 +55,17 @@ export async function endAgents(client: Client, options: ReadOptions = {}): Prom
 }
 
 const agentsOf = async (client: Client, id: AccountId, options: ReadOptions) =>
-  (await readMarkets(client, (rpc) => rpc.call(agentsRoute, { id }), options))?.agents ?? [];
+  (await readIfAny(client, (rpc) => rpc.call(agentsRoute, { id }), options))?.agents ?? [];
 
 /** Undefined only if the thing is absent (CL51). Where an address does not serve the markets, the list of modules can still show that the
  *  chain has none. */
-function readMarkets<Value>(client: Client, ask: (rpc: Rpc) => Promise<Answer<Value>>, options: ReadOptions): Promise<Value | undefined> {
+function readIfAny<Value>(
+  client: Client,
+  ask: (rpc: ExchangeRpc) => Promise<Answer<Value>>,
+  options: ReadOptions,
+): Promise<Value | undefined> {
   return client.read<Value | undefined>(async (rpc) => {
-    const answer = orUndefined(await ask(rpc));
+    const answer = orUndefined(await ask(withMarkets(rpc)));
     if (!isUnavailable(answer)) return answer;
     const list = await rpc.call(modulesRoute, {}, { signal: options.signal });
     const hasNone = list.ok && ![...list.value.modules, ...list.value.configured].some(({ name }) => name === "markets");

@@ -1,14 +1,14 @@
 /** OL12: the events of one account's orders over an order link, in the form that the event stream gives them. */
 
-import { decodeMarketEvents, type FillParty } from "../../exchange/types/markets/market_event.ts";
-import { quoteOfOrderId } from "../../exchange/types/markets/markets.ts";
-import { triggerChange } from "../../exchange/types/markets/trigger_change.ts";
+import { type EventConnection, openSocket } from "../../client/event_connections.ts";
+import type { JsonObject } from "../../client/json.ts";
+import { bytesIn, jsonIn } from "../../client/links/records.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type Height, ZERO_HASH } from "../../types/ids.ts";
 import { getLong, HEIGHT_BYTES, type LinkRecord, ORDER_EVENT, PARTY, RECORD_TYPES, recordsIn } from "../../types/rpc/order_link.ts";
-import { type EventConnection, openSocket } from "../event_connections.ts";
-import type { JsonObject } from "../json.ts";
-import { bytesIn, jsonIn } from "./records.ts";
+import { decodeMarketEvents, type FillParty } from "../types/markets/market_event.ts";
+import { quoteOfOrderId } from "../types/markets/markets.ts";
+import { triggerChange } from "../types/markets/trigger_change.ts";
 
 export interface LinkEventFilter {
   readonly account: AccountId;

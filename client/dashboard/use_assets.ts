@@ -1,0 +1,29 @@
+/** Keeps the chain's assets up to date while a component shows them. */
+
+import { useEffect } from "preact/hooks";
+import { type AssetCatalog, fetchAssetCatalog } from "../catalog.ts";
+import { type CallRoute, createRouteCaller } from "../route_caller.ts";
+import { createStore, useStore } from "./store.ts";
+import { watch } from "./watch.ts";
+
+export const CATALOG_EVERY_MS = 5_000;
+
+/** All nodes of a page have one chain. The last catalog stays while they are down. */
+const known = createStore<AssetCatalog | undefined>(undefined);
+
+export const callerOf = (node: string): CallRoute =>
+  createRouteCaller({ baseUrl: new URL(node, document.baseURI).href, deadlineMs: CATALOG_EVERY_MS });
+
+/** Undefined until the first response. Empty for a chain without a ledger. Without a `node`, it sends no requests. */
+export function useAssets(node: string | undefined): AssetCatalog | undefined {
+  useEffect(() => {
+    if (node === undefined) return undefined;
+    const poll = async (signal: AbortSignal): Promise<boolean> => {
+      const response = await fetchAssetCatalog(callerOf(node), { signal });
+      if (!signal.aborted) known.set(response.ok ? response.value : (known.value ?? { feeAsset: 0, assets: [] }));
+      return response.ok;
+    };
+    return watch({ topics: [], onPushed: () => false, poll, everyMs: CATALOG_EVERY_MS });
+  }, [node]);
+  return useStore(known);
+}
