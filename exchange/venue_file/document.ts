@@ -1,8 +1,6 @@
 /** Reads the YAML of a venue file, or of a file with the same kinds of values (VF1), and gives each mistake its line (VF2). */
 
 import type * as z from "zod";
-import { usageFailure } from "../../command/failure.ts";
-import { decodeText, readBytes } from "../../node/config/text_file.ts";
 import { readYaml } from "../../node/config/yaml_text.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { at, failureOf, KeyError, refuse } from "./mistakes.ts";
@@ -14,18 +12,6 @@ export interface YamlDocument {
   parse<Value>(schema: z.ZodType<Value>): Value;
   /** Runs `read`, and reports its KeyError with the line of its key. */
   locate<Value>(read: () => Value): Value;
-}
-
-/** Throws CommandFailure. */
-export async function readVenueText(path: string, what = "the venue file"): Promise<string> {
-  const bytes = await readBytes(path, what);
-  const decoded = decodeText(bytes);
-  if (decoded.ok) return decoded.text;
-  // VF1: in a code page such as Windows-1252, only the comments usually differ from UTF-8.
-  const text = new TextDecoder("latin1").decode(bytes);
-  const yaml = readYaml(text, "failsafe");
-  if (yaml.ok && !text.includes("\0") && /^[ -~]*$/.test(JSON.stringify(yaml.value))) return text;
-  throw usageFailure(`${what} ${path} ${decoded.message}`);
 }
 
 /** `file` and `what` are for messages. Throws CommandFailure "usage". */

@@ -5,6 +5,7 @@ import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
 import { hasEarlierDefaults } from "../../node/config/genesis_revision.ts";
 import { symbolListOf } from "../../node/config/template_symbols.ts";
+import { readTextFile } from "../../node/config/text_file.ts";
 import { InputError } from "../../types/assets/units.ts";
 import type { ChainParameters } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -16,7 +17,7 @@ import type { NamedAsset } from "../types/markets/listing.ts";
 import { type AccountOf, createAccounts } from "./accounts.ts";
 import { resolveByName } from "./by_name.ts";
 import { type CORE_SHAPE, ISSUER, VALIDATORS_DEFAULT } from "./core_schema.ts";
-import { documentOf, readVenueText } from "./document.ts";
+import { documentOf } from "./document.ts";
 import { unitsOf } from "./fields.ts";
 import { fileSchemaOf, type KnownModule, knownModulesOf } from "./file_schema.ts";
 import { at, failureOf, refuse } from "./mistakes.ts";
@@ -53,7 +54,7 @@ type Given = z.output<z.ZodObject<typeof CORE_SHAPE>> & { readonly modules: Read
 
 /** Throws CommandFailure. */
 export async function readVenue(path: string, options: VenueOptions): Promise<Venue> {
-  return parseVenue(await readVenueText(path), { ...options, file: path });
+  return parseVenue(await readTextFile(path, "the venue file"), { ...options, file: path });
 }
 
 /** `file` is for messages. Throws CommandFailure "usage" with all mistakes of form, or else the first one between values. */

@@ -1,6 +1,7 @@
-/** A lenient parser for hand-written JSON. Unlike `JSON.parse`, it skips comments and trailing commas, gives the line and column of a
- *  mistake, reports duplicate keys, and returns integers that a double cannot hold as bigint. It only finds where strings and numbers
- *  begin and end; the runtime's parser reads them. */
+/** Reads hand-written JSON. Unlike `JSON.parse`, it skips comments and trailing commas, gives the line and column of a mistake, reports
+ *  duplicate keys, and returns integers that a double cannot hold as bigint. */
+
+import { printParseErrorCode, visit } from "jsonc-parser";
 
 export type JsonReading =
   /** `repeated` has a message for each duplicate key in an object. The last value wins, as usual in JSON. */
@@ -13,151 +14,94 @@ export const DEPTH_MAX = 100;
 const REPEATED_MAX = 8;
 /** A value takes far more memory than its text. The largest genesis has about 270,000. */
 const VALUES_MAX = 500_000;
-
-/** Matches whitespace and comments. A no-break space, as in text copied from a web page, counts as a space. No pattern repeats a group,
- *  because each repetition uses the regex engine's stack, which a large file would overflow. */
-const BLANK = /\s+|\/\/[^\r\n]*|\/\*.*?\*\//sy;
-/** Matches the common case: a string without quotes, backslashes or control characters, which needs no unescaping. */
-const PLAIN = /"[ !#-[\]-\uffff]*"/y;
-/** What looks like a number or a word. */
-const BARE = /[\w.+-]+/y;
 /** No valid amount has more digits. */
 const DIGITS = /^-?[0-9]{1,40}$/;
 
-const [SPACE, SLASH, DELETE] = [0x20, 0x2f, 0x7f];
+const BAD_STRING = "a text in quotes ends on its own line, with \\ only before what JSON knows";
+/** What belongs at a mistake, by the parser's name for it. Any other mistake lacks a value. */
+const NEEDS: Partial<Record<ReturnType<typeof printParseErrorCode>, string>> = {
+  PropertyNameExpected: 'a name in straight quotes (") is needed here',
+  ColonExpected: "a colon is needed here",
+  CommaExpected: "a comma is needed here",
+  CloseBraceExpected: "a comma or } is needed here",
+  CloseBracketExpected: "a comma or ] is needed here",
+  EndOfFileExpected: "the file should end here",
+  UnexpectedEndOfString: BAD_STRING,
+  InvalidUnicode: BAD_STRING,
+  InvalidEscapeCharacter: BAD_STRING,
+  InvalidCharacter: BAD_STRING,
+};
 
 class Mistake extends Error {
   override readonly name = "Mistake";
 }
 
+/** An object or a list whose end has not been read. An object has the line of each name so far, and the latest name. */
+type Open = unknown[] | { readonly object: object; readonly lines: Map<string, number>; name: string };
+
 export function readJson(text: string): JsonReading {
   const repeated: string[] = [];
-  let at = 0;
+  const whole: unknown[] = [];
+  const open: Open[] = [whole];
   let valueCount = 0;
 
-  function take(token: RegExp): string {
-    token.lastIndex = at;
-    if (!token.test(text)) return "";
-    const start = at;
-    at = token.lastIndex;
-    return text.slice(start, at);
-  }
-
-  /** Consumes a string up to its closing quote, or to the end of the file. */
-  function takeQuoted(): string {
-    const start = at;
-    for (at += 1; at < text.length && text[at] !== '"'; ) at += text[at] === "\\" ? 2 : 1;
-    at += 1;
-    return text.slice(start, at);
-  }
-
-  /** The next character that is neither whitespace nor in a comment; undefined at the end. */
-  function peek(): string | undefined {
-    const next = text.charCodeAt(at);
-    if (!(next > SPACE && next < DELETE && next !== SLASH)) while (take(BLANK) !== "");
-    return text[at];
-  }
-
-  function fail(what: string): never {
-    const character = text.codePointAt(at);
+  function fail(what: string, offset: number, line: number, column: number): never {
+    const character = text.codePointAt(offset);
     const found = character === undefined ? "the end of the file" : JSON.stringify(String.fromCodePoint(character));
-    const { line, column } = positionOf(text, at);
-    throw new Mistake(`line ${line}, column ${column}: ${what}, not ${found}`);
+    throw new Mistake(`line ${line + 1}, column ${column + 1}: ${what}, not ${found}`);
   }
 
-  function scalar(needed: string): unknown {
-    const start = at;
-    const plain = text[at] === '"' ? take(PLAIN) : "";
-    if (plain !== "") return plain.slice(1, -1);
-    const token = text[at] === '"' ? takeQuoted() : take(BARE);
-    const value = scalarOf(token);
-    if (value !== undefined) return value;
-    at = start;
-    return fail(text[at] === '"' ? "a text in quotes ends on its own line, with \\ only before what JSON knows" : needed);
+  function add(value: unknown, offset: number, line: number, column: number): void {
+    if (open.length > DEPTH_MAX + 1) fail(`lists and objects go ${DEPTH_MAX} deep at most`, offset, line, column);
+    if (++valueCount > VALUES_MAX) fail(`the file should have ended, since it may have ${VALUES_MAX} values at most`, offset, line, column);
+    const parent = open.at(-1) ?? whole;
+    if (Array.isArray(parent)) parent.push(value);
+    // An assignment to the key `__proto__` would set the prototype.
+    else Object.defineProperty(parent.object, parent.name, { value, enumerable: true, configurable: true, writable: true });
   }
 
-  /** Reads the items between two brackets. The opening bracket is the next character. */
-  function items(closing: "]" | "}", readItem: () => void): void {
-    at += 1;
-    while (peek() !== closing) {
-      readItem();
-      if (peek() === ",") at += 1;
-      else if (peek() !== closing) fail(`a comma or ${closing} is needed here`);
-    }
-    at += 1;
+  function begin(opened: Open, offset: number, line: number, column: number): void {
+    add(Array.isArray(opened) ? opened : opened.object, offset, line, column);
+    open.push(opened);
   }
 
-  function object(depth: number): object {
-    const read: Record<string, unknown> = {};
-    const names: string[] = [];
-    const positions: number[] = [];
-    items("}", () => {
-      if (peek() !== '"') fail('a name in straight quotes (") is needed here');
-      const position = at;
-      const name = String(scalar("a name is needed here"));
-      if (Object.hasOwn(read, name) && repeated.length < REPEATED_MAX) {
-        repeated.push(repetition(name, [positions[names.lastIndexOf(name)] ?? 0, position]));
-      }
-      names.push(name);
-      positions.push(position);
-      if (peek() !== ":") fail("a colon is needed here");
-      at += 1;
-      const item = value(depth + 1);
-      // Assigning to this key would set the prototype.
-      if (name === "__proto__") Object.defineProperty(read, name, { value: item, enumerable: true, configurable: true, writable: true });
-      else read[name] = item;
-    });
-    return read;
+  function setName(name: string, line: number): void {
+    const parent = open.at(-1) as Exclude<Open, unknown[]>;
+    const earlier = parent.lines.get(name);
+    if (earlier !== undefined && repeated.length < REPEATED_MAX)
+      repeated.push(`${JSON.stringify(name)} stands twice, in lines ${earlier} and ${line}: the last one counts; remove the other`);
+    parent.lines.set(name, line);
+    parent.name = name;
   }
 
-  function list(depth: number): unknown[] {
-    const values: unknown[] = [];
-    items("]", () => values.push(value(depth + 1)));
-    return values;
-  }
-
-  function value(depth: number): unknown {
-    const next = peek();
-    if (depth > DEPTH_MAX) return fail(`lists and objects go ${DEPTH_MAX} deep at most`);
-    if (++valueCount > VALUES_MAX) return fail(`the file should have ended, since it may have ${VALUES_MAX} values at most`);
-    if (next === "{") return object(depth);
-    return next === "[" ? list(depth) : scalar("a value is needed here");
-  }
-
-  function repetition(name: string, positions: readonly number[]): string {
-    const [first, second] = positions.map((position) => positionOf(text, position).line);
-    return `${JSON.stringify(name)} stands twice, in lines ${first} and ${second}: the last one counts; remove the other`;
+  /** The parser calls whatever is not JSON an invalid symbol, also where a name in other quotes is meant. */
+  function needOf(error: ReturnType<typeof printParseErrorCode>, offset: number): string {
+    const isName = error === "InvalidSymbol" && !Array.isArray(open.at(-1)) && /[{,]$/.test(text.slice(0, offset).trimEnd().slice(-1));
+    return NEEDS[isName ? "PropertyNameExpected" : error] ?? "a value is needed here";
   }
 
   try {
-    const whole = value(0);
-    if (peek() !== undefined) fail("the file should end here");
-    return { ok: true, value: whole, repeated };
+    visit(
+      // Text that is copied from a web page is often indented with no-break spaces.
+      text.replace(/^[ \u00a0]+/gm, (indent) => " ".repeat(indent.length)),
+      {
+        onObjectBegin: (offset, _, line, column) => begin({ object: {}, lines: new Map(), name: "" }, offset, line, column),
+        onArrayBegin: (offset, _, line, column) => begin([], offset, line, column),
+        onObjectProperty: (name, _offset, _length, line) => setName(name, line + 1),
+        onLiteralValue: (value, offset, length, line, column) =>
+          add(exactOf(value, text.slice(offset, offset + length)), offset, line, column),
+        onObjectEnd: () => void open.pop(),
+        onArrayEnd: () => void open.pop(),
+        onError: (error, offset, _, line, column) => fail(needOf(printParseErrorCode(error), offset), offset, line, column),
+      },
+      { allowTrailingComma: true },
+    );
+    return { ok: true, value: whole[0], repeated };
   } catch (error) {
     if (error instanceof Mistake) return { ok: false, message: error.message };
     throw error;
   }
 }
 
-/** Undefined for a token that JSON does not know. */
-function scalarOf(token: string): unknown {
-  let value: unknown;
-  try {
-    value = JSON.parse(token);
-  } catch {
-    // The caller reports the position.
-    return undefined;
-  }
-  const isRounded = typeof value === "number" && !Number.isSafeInteger(value) && DIGITS.test(token);
-  return isRounded ? BigInt(token) : value;
-}
-
-/** Both count from 1. It makes no list of the lines, which could outgrow the heap. */
-export function positionOf(text: string, at: number): { readonly line: number; readonly column: number } {
-  let [line, start] = [1, 0];
-  for (let index = 0; index < at; index++) {
-    const isEnd = text[index] === "\n" || (text[index] === "\r" && text[index + 1] !== "\n");
-    if (isEnd) [line, start] = [line + 1, index + 1];
-  }
-  return { line, column: at - start + 1 };
-}
+const exactOf = (value: unknown, token: string): unknown =>
+  typeof value === "number" && !Number.isSafeInteger(value) && DIGITS.test(token) ? BigInt(token) : value;

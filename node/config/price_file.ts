@@ -3,8 +3,8 @@
 import { gunzipSync } from "node:zlib";
 import { usageFailure } from "../../command/failure.ts";
 import { InputError } from "../../types/assets/units.ts";
-import { type PriceTable, parsePriceTable } from "../../types/csv/price_table.ts";
 import { sizeText } from "../../types/file_limits.ts";
+import { type PriceTable, parsePriceTable } from "./csv/price_table.ts";
 import { decodeText, readBytes, tableBytesMax } from "./text_file.ts";
 
 /** It and `series` of its result throw CommandFailure, which names the file. */

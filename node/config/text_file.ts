@@ -1,41 +1,28 @@
-/** Decodes text files as editors save them: UTF-8, with or without a byte-order mark, and UTF-16. Bytes of another encoding cause an
- *  error with their line number, and are never read as other characters. Every text file is decoded here. */
+/** Reads text files: UTF-8, or UTF-16 with its byte-order mark. Bytes of another encoding cause an error, and are never read as other
+ *  characters. Every text file is decoded here. */
 
 import { getHeapStatistics } from "node:v8";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { FileTooLargeError, readWithin, readWithinSync } from "../../storage/files/read_within.ts";
 import { FILE_BYTES_MAX, SETTINGS_BYTES_MAX } from "../../types/file_limits.ts";
-import { positionOf } from "./json_text.ts";
 
 export type DecodedText =
   | { readonly ok: true; readonly text: string }
   /** `message` follows the file's name: "is not in UTF-8 …". */
   | { readonly ok: false; readonly message: string };
 
-/** The text of a whole file, without its byte-order mark. */
-export function decodeText(bytes: Uint8Array): DecodedText {
-  const encoding = encodingOf(bytes);
-  let text: string;
-  try {
-    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    // The intended encoding is unknown. A lenient decoder turns the first invalid byte into U+FFFD, which gives its position.
-    const lenient = new TextDecoder(encoding).decode(bytes);
-    return {
-      ok: false,
-      message: `is not in UTF-8: line ${positionOf(lenient, lenient.indexOf("\uFFFD")).line} holds other bytes; save it as UTF-8`,
-    };
-  }
-  if (text.includes("\0")) return { ok: false, message: "is no text, or in an encoding that is not read here; save it as UTF-8" };
-  return { ok: true, text };
-}
+const NOT_UTF_8 = { ok: false, message: "is not in UTF-8; save it as UTF-8" } as const;
 
-/** Our files begin with a character below U+0080, so UTF-16 can be detected without a byte-order mark too. */
-function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
-  if (first === undefined || second === undefined) return "utf-8";
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return "utf-16be";
-  return "utf-8";
+/** The text of a whole file, without its byte-order mark. */
+export function decodeText(bytes: Uint8Array, encoding: string = getBOMEncoding(bytes) ?? "utf-8"): DecodedText {
+  try {
+    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return text.includes("\0") ? NOT_UTF_8 : { ok: true, text };
+  } catch {
+    // The decoder's error says no more than this.
+    return NOT_UTF_8;
+  }
 }
 
 /** Reads a text file. Throws CommandFailure; a missing, oversized or undecodable file is a usage error. `what` names the file's role. */

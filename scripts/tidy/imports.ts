@@ -63,7 +63,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^(libp2p|@libp2p\/.+|@chainsafe\/libp2p-.+|@multiformats\/.+|it-.+|uint8arraylist)$/, folders: ["p2p"] },
   { pattern: /^ws$/, folders: ["p2p", "node", "integrations"] },
   { pattern: /^(hono|@hono\/.+|pino|prom-client)$/, folders: ["node"] },
-  { pattern: /^libsodium-wrappers-sumo$/, folders: ["node"] },
+  { pattern: /^(libsodium-wrappers-sumo|jsonc-parser|csv-parse|@exodus\/bytes)$/, folders: ["node"] },
   { pattern: /^commander$/, folders: ["command", "command/sdk", "cli"] },
   { pattern: /^@bomb\.sh\/tab$/, folders: ["cli"] },
   { pattern: /^bls-eth-wasm$/, folders: ["client"] },

@@ -9,7 +9,7 @@ import { readTextFile } from "../../../node/config/text_file.ts";
 import { MANIFESTS, secretIn, withSecrets } from "../../../testnet/export/kubernetes.ts";
 import type { PlacedProgram } from "../../../testnet/export/parts.ts";
 import { unitOf, withCredentials } from "../../../testnet/export/systemd.ts";
-import { documentOf, readVenueText } from "../../venue_file/document.ts";
+import { documentOf } from "../../venue_file/document.ts";
 import { VENUE_FILE } from "../../venue_file/program_settings.ts";
 import type { VenueModule, VenueProgram, VenueReader } from "../../venue_file/venue.ts";
 import { newFolderOf, programFilesOf } from "../network_venue.ts";
@@ -84,7 +84,7 @@ function hasSameSettings({ settingsIn }: VenueReader, { present, wanted }: Param
   }
 }
 
-const readDeployed = (path: string): Promise<string> => (path.endsWith(".yaml") ? readVenueText : readTextFile)(path, "the file");
+const readDeployed = (path: string): Promise<string> => readTextFile(path, "the file");
 
 const existingIn = (folders: readonly string[], name: string): readonly string[] =>
   folders.map((folder) => join(folder, name)).filter((path) => existsSync(path));

@@ -265,7 +265,7 @@ t.test("readScenarioFile: names in any script, however the file was saved and it
   t.match(nameIn("j.yaml", `\`\`\`yaml\n${lines("x")}\`\`\`\n`), [/^line 1: ``` belongs to the page.*remove the line$/, /^line 5: /]);
   t.match(nameIn("k.yaml", "version: 1\nname:\u00a0x\nseed: 7\n"), [/^line 2: a no-break space follows the colon/]);
   t.equal(nameIn("e.JSON", '{ "version": 1, /* why */ "name": "café" }'), "café");
-  t.same(nameIn("f.yaml", Buffer.from(lines("café"), "latin1")), ["(file): is not in UTF-8: line 2 holds other bytes; save it as UTF-8"]);
+  t.same(nameIn("f.yaml", Buffer.from(lines("café"), "latin1")), ["(file): is not in UTF-8; save it as UTF-8"]);
   t.same(nameIn("g.yaml", lines('"a\\u202Eb"')), ["name: must be 1 to 200 printable characters"], "no mark that turns the text around it");
   t.same(nameIn("h.json", '{ "version": 1,\n "seed": 7,\n "seed": 8 }'), [
     '(file): "seed" stands twice, in lines 2 and 3: the last one counts; remove the other',

@@ -2,9 +2,9 @@
  *  They name no owners and no blocks. So each order, and each run of executions with one time, is given to a random account, and a block
  *  is 100 ms. */
 
+import { decimalMarkOf, isNumber, numberOf } from "../../../../node/config/csv/cells.ts";
+import { parseCsv } from "../../../../node/config/csv/csv.ts";
 import { InputError } from "../../../../types/assets/units.ts";
-import { decimalMarkOf, isNumber, numberOf } from "../../../../types/csv/cells.ts";
-import { parseCsv } from "../../../../types/csv/csv.ts";
 import type { FlowMessage } from "./flow.ts";
 import { type Random, seededRandom } from "./random.ts";
 import { BLOCK_MS } from "./synthetic_cases.ts";

@@ -2,11 +2,11 @@
 
 import { existsSync } from "node:fs";
 import t from "tap";
+import { pointAt } from "../../../../node/config/csv/price_table.ts";
 import { readPriceFile } from "../../../../node/config/price_file.ts";
 import { runScenario } from "../../../../simulator/run.ts";
 import { findScenario, modules } from "../../../../test/support/simulator.ts";
 import { vectorPath } from "../../../../test/support/vectors.ts";
-import { pointAt } from "../../../../types/csv/price_table.ts";
 import { eventsOf } from "../sim/tables.ts";
 
 t.setTimeout(180_000);

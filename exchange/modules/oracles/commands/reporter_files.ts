@@ -5,7 +5,8 @@ import { dirname, resolve } from "node:path";
 import * as z from "zod";
 import { CommandFailure, usageFailure } from "../../../../command/failure.ts";
 import { readJsonFile } from "../../../../node/config/json_file.ts";
-import { documentOf, readVenueText } from "../../../venue_file/document.ts";
+import { readTextFile } from "../../../../node/config/text_file.ts";
+import { documentOf } from "../../../venue_file/document.ts";
 import { NO_SETTINGS, type SettingsChoice, venuePathOf } from "../../../venue_file/program_settings.ts";
 import { configOf, type ReporterConfig } from "../node/reporter/config.ts";
 import { fileSchema, type GivenFile, type Refuse } from "../node/reporter/config_schema.ts";
@@ -34,7 +35,7 @@ export async function readReporterFiles(
   const refuse = refusalOf([file ?? [], path ?? []].flat().join(" with "));
   const origin = { directory: dirname(file ?? "."), environment, refuse };
   if (path === undefined) return configOf(fileSchema.parse(local), origin);
-  const shared = reporterSettingsIn(documentOf(await readVenueText(path), { file: path }));
+  const shared = reporterSettingsIn(documentOf(await readTextFile(path, "the venue file"), { file: path }));
   const sources = Object.entries(shared.sources).map(([name, source]) => {
     if (source.csv === undefined) return [name, source] as const;
     // A deployment's folder has no subfolders, so it has each price file under the name of its source.

@@ -1,8 +1,8 @@
 /** BR27 Reads a CSV statement as banks and spreadsheets save it: with lines above the header, and with balances, totals and remarks among
  *  the rows. */
 
+import { parseCsv, SEPARATORS } from "../../../../node/config/csv/csv.ts";
 import { InputError } from "../../../../types/assets/units.ts";
-import { parseCsv, SEPARATORS } from "../../../../types/csv/csv.ts";
 import { type Columns, columnsOf, hasOnlyRoleNames, isHeader, parseColumnChoice, type Role } from "./columns.ts";
 import { type BookContent, counted, quoted, type ReadOptions, shortened } from "./reading.ts";
 import { PENDING, type Row } from "./rows.ts";

@@ -90,11 +90,13 @@ t.test("BR28: encodings and prefixes change nothing; entities and damage make th
   const forms = [
     `\uFEFF\r\n${file}`,
     Buffer.from(`\uFEFF${file}`, "utf16le"),
-    Buffer.from(file.replace("UTF-8", "ISO-8859-1"), "latin1"),
     file.replace(/<(\/?)(?=[A-Z])/g, "<$1ns2:").replace("xmlns", "xmlns:ns2"),
   ];
   for (const form of forms) t.hasStrict((await read(form)).entries, [{ amount: 100n, reference: 7, text: "Müller &lt; Söhne" }]);
+  const latin = Buffer.from(file.replace("UTF-8", "ISO-8859-1"), "latin1");
+  t.hasStrict((await read(latin, { encoding: "iso-8859-1" })).entries, [{ text: "Müller &lt; Söhne" }]);
   const cases = [
+    [latin, /name its encoding/],
     [file.replace("<Document", '<!DOCTYPE d [<!ENTITY a "1">]><Document'), /DOCTYPE/],
     [file.slice(0, file.indexOf("</Stmt>")), /damaged or cut off/],
     [file.replaceAll("BkToCstmrStmt", "CstmrCdtTrfInitn"), /ask the bank for camt.053/],

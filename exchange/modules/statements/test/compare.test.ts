@@ -4,9 +4,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
+import { parseCsv } from "../../../../node/config/csv/csv.ts";
 import { holds } from "../../../../test/support/property.ts";
 import { fc } from "../../../../test/support/seeded.ts";
-import { parseCsv } from "../../../../types/csv/csv.ts";
 import { DAY_MS, sumOf } from "../books/book.ts";
 import { compare } from "../books/compare.ts";
 import { readBook } from "../commands/books/read_book.ts";

@@ -39,10 +39,11 @@ t.test("BR93: the dialects of banks give the same entry", async (t) => {
   const forms = [
     `\x01{1:F01BANKDEFFAXXX0000000000}{2:O940BANKDEFFXXXXN}{4:\r\n${file.replace(/-\r\n$/, "-}{5:{CHK:0}}\x03")}`,
     `BANKNL2A\n940\nBANKNL2A\n${file.replaceAll("\r\n", "\n\n")}:86:Totals`,
-    Buffer.from(file, "latin1"),
     file.replaceAll("\r\n", "@@"),
   ];
   for (const form of forms) t.hasStrict((await read(form, { statementAccount: "DE01" })).entries, [{ text: "Müller, Invoice" }]);
+  const latin = await read(Buffer.from(file, "latin1"), { statementAccount: "DE01", encoding: "windows-1252" });
+  t.hasStrict(latin.entries, [{ text: "Müller, Invoice" }]);
   t.equal(figuresOf(await read(statementOf([":61:260105D1,NIOB0987654321", ":86:0987654321 name"]))), "-100:", "an account's number");
   t.equal(figuresOf(await read(statementOf(dialects[0]), { columns: "reference=" })), "1250:");
 });

@@ -1,8 +1,9 @@
 /** Reads the maker's settings: the venue file's section (VF30), with each key of the local file in place of the section's (VF31). */
 
 import { usageFailure } from "../../../../../command/failure.ts";
+import { readTextFile } from "../../../../../node/config/text_file.ts";
 import { readYaml } from "../../../../../node/config/yaml_text.ts";
-import { documentOf, readVenueText } from "../../../../venue_file/document.ts";
+import { documentOf } from "../../../../venue_file/document.ts";
 import * as field from "../../../../venue_file/fields.ts";
 import { at, KeyError } from "../../../../venue_file/mistakes.ts";
 import { NO_SETTINGS, parseSection, type SettingsChoice, VENUE_FILE, venuePathOf } from "../../../../venue_file/program_settings.ts";
@@ -36,7 +37,7 @@ export async function readMakerFiles(choice: SettingsChoice, log: (line: string)
   const { file } = choice;
   if (file === undefined && choice.venue === undefined) throw usageFailure(NO_SETTINGS);
   const what = "the maker's file";
-  const local = documentOf(file === undefined ? "" : await readVenueText(file, what), { file: file ?? "", what });
+  const local = documentOf(file === undefined ? "" : await readTextFile(file, what), { file: file ?? "", what });
   const isWritten = (key: PropertyKey): boolean => Object.hasOwn(Object(local.value), key);
   if (isWritten(MAKER_SECTION.key)) throw usageFailure(`${file} looks like a venue file; name that with --venue`);
   const { venue: named, ...own } = local.parse(localSchema);
@@ -45,7 +46,7 @@ export async function readMakerFiles(choice: SettingsChoice, log: (line: string)
     const settings = local.parse(field.keys(MAKER_SHAPE));
     return { settings, termsIn: (asset) => local.locate(() => termsOf(settings, asset)) };
   }
-  const venue = documentOf(await readVenueText(path), { file: path });
+  const venue = documentOf(await readTextFile(path, "the venue file"), { file: path });
   const { account: _, ...shared } = parseSection(venue, MAKER_SECTION);
   // The local file's defaults must not replace what the venue file says.
   const overrides = Object.entries(own).filter(([key]) => isWritten(key));

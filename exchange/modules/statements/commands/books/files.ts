@@ -66,17 +66,9 @@ async function readOne(path: string, name: string, { encoding }: BookOptions): P
   if (/^(PK\p{Cc}|%PDF|ÐÏ|\p{Cc}‹)/u.test(start)) throw new InputError(`${it} is a workbook, a PDF or an archive; save it as CSV or XML`);
   if (/^\W*(OFXHEADER|Type:(Bank|CCard))|<\?OFX/.test(start))
     throw new InputError(`${it} is in OFX or QIF, which are not read; save it as CSV, camt or MT940`);
-  const unicode = decodeText(bytes);
-  if (unicode.ok && encoding === undefined) return { name, text: unicode.text, savedMs, notes: [] };
-  if (!unicode.ok && encoding === undefined && bytes.includes(0)) throw new InputError(`${it} ${unicode.message}`);
-  const declared = encoding ?? /^\s*<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(start)?.[1];
-  // Figures are the same in all encodings of one byte a character, so only free text depends on this default.
-  const notes = declared === undefined ? ["Text that is not in UTF-8 was read as Windows-1252; --encoding names another."] : [];
-  try {
-    return { name, text: new TextDecoder(declared ?? "windows-1252", { fatal: true }).decode(bytes), savedMs, notes };
-  } catch {
-    throw new InputError(`${it} cannot be read as ${quoted(declared ?? "windows-1252")}; name its encoding with --encoding`);
-  }
+  const decoded = decodeText(bytes, encoding);
+  if (decoded.ok) return { name, text: decoded.text, savedMs, notes: [] };
+  throw new InputError(`${it} cannot be read as ${quoted(encoding ?? "UTF-8")}; name its encoding, as in --encoding windows-1252`);
 }
 
 /** `library` is needed for XML. Throws InputError. */

@@ -1,6 +1,7 @@
 /** Splits CSV text into rows of cells (RFC 4180), with the separators that spreadsheets write. */
 
-import { InputError } from "../assets/units.ts";
+import { CsvError, parse } from "csv-parse/sync";
+import { InputError } from "../../../types/assets/units.ts";
 
 export interface CsvRow {
   /** Where the row begins, from 1. */
@@ -13,6 +14,7 @@ export interface CsvRow {
 export const SEPARATORS = ["\t", ";", "|", ","] as const;
 const SPREADSHEET_ERROR = /^(#[A-Z/0]+[!?]|#N\/?[AV]|#{3,})$/;
 const SAMPLE_LINES = 50;
+const LENIENT = { record_delimiter: "\n", ltrim: true, rtrim: true, relax_quotes: true, relax_column_count: true } as const;
 
 export interface CsvOptions {
   /** A row that begins with a spreadsheet's error is no comment. */
@@ -28,26 +30,33 @@ export function parseCsv(
   text: string,
   { keepsErrors = false, keepsComments = false, separator = separatorOf(text) }: CsvOptions = {},
 ): { readonly separator: string; readonly rows: readonly CsvRow[] } {
-  const cell = new RegExp(` *(?:=?"([^"]*(?:""[^"]*)*)" *|([^${separator}\\r\\n]*))([${separator}]|\\r\\n?|\\n|$)`, "y");
   const rows: CsvRow[] = [];
-  let cells: string[] = [];
-  for (let line = 1, first = 1, end: string | undefined; end !== ""; ) {
-    const [, quoted, plain = "", after = ""] = cell.exec(text) ?? [];
-    if (plain.startsWith('"')) throw new InputError(`line ${line}: a quote is not closed, or text follows it`);
-    cells.push((quoted?.replaceAll('""', '"') ?? plain).trim());
-    line += quoted?.match(/\r\n?|\n/g)?.length ?? 0;
-    end = after;
-    if (end === separator) continue;
+  let line = 1;
+  function takeRow(record: string[], { lines }: { readonly lines: number }): undefined {
+    const cells = record.map((cell) => textOf(cell.trim(), line));
     while (cells.at(-1) === "") cells.pop();
     const isComment = /^(#|sep=)/.test(cells[0] ?? "") && !(keepsErrors && SPREADSHEET_ERROR.test(cells[0] ?? ""));
-    if (cells.length > 0 && (keepsComments || !isComment)) rows.push({ line: first, cells });
-    cells = [];
-    first = ++line;
+    if (cells.length > 0 && (keepsComments || !isComment)) rows.push({ line, cells });
+    line = lines + 1;
+  }
+  try {
+    parse(text.replace(/\r\n?/g, "\n"), { ...LENIENT, delimiter: separator, on_record: takeRow });
+  } catch (error) {
+    throw error instanceof CsvError ? openQuoteIn(line) : error;
   }
   return { separator, rows };
 }
 
-/** The first separator that most lines have outside quotes. */
+const openQuoteIn = (line: number): InputError => new InputError(`line ${line}: a quote is not closed, or text follows it`);
+
+function textOf(cell: string, line: number): string {
+  // Banks write `="007"`, so that a spreadsheet keeps the zeros.
+  if (!cell.startsWith('="')) return cell;
+  if (cell.length < 3 || !cell.endsWith('"')) throw openQuoteIn(line);
+  return cell.slice(2, -1).trim();
+}
+
+/** The first separator that most lines have outside quotes. The one that gives the most cells would split `1,5;2,5` at its commas. */
 function separatorOf(text: string): (typeof SEPARATORS)[number] {
   const lines = text
     .split(/[\r\n]+/, SAMPLE_LINES)

@@ -1,8 +1,8 @@
 /** Prices over time from CSV text: a header, an optional column of times, and columns of prices. The reporter, the testnet and the
  *  simulator all read their files here. */
 
-import { InputError } from "../assets/units.ts";
-import { meantHint } from "../near.ts";
+import { InputError } from "../../../types/assets/units.ts";
+import { meantHint } from "../../../types/near.ts";
 import { decimalMarkOf, isDateOrClock, isMissing, isNumber, numberOf, timesOf } from "./cells.ts";
 import { type CsvRow, parseCsv } from "./csv.ts";
 import { type Zone, zoneOf, zoneTextIn } from "./zones.ts";
