@@ -13,9 +13,11 @@ import {
   type Rpc,
   setAgent,
   submitAndFollow,
+  transfer,
 } from "../../../client/index.ts";
 import { withRandomSignatures } from "../../../client/keys.ts";
 import { BUSY_SIGNATURES } from "../../../client/runtime_ed25519.ts";
+import { createSender } from "../../../client/sender.ts";
 import { signatureOf } from "../../../client/signer.ts";
 import { signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
@@ -24,7 +26,9 @@ import { certify, createFakeNode, header, keyProof } from "../../../test/client/
 import { assert } from "../../../types/assert.ts";
 import { boundaryCodec } from "../../../types/blocks/boundary.ts";
 import { fromHex } from "../../../types/bytes.ts";
+import { gasSlot } from "../../../types/fees/work.ts";
 import { Epoch, ZERO_HASH } from "../../../types/ids.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 import { sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";
 
@@ -156,6 +160,25 @@ t.test("CL20: random signatures differ and pass libsodium, and a caller's own `s
   t.equal(new Set(signatures.map(String)).size, 64);
   t.ok(signatures.every((signature) => verifyEd25519(fromHex(account.id), message, signature)));
   t.equal(withRandomSignatures({ ...account, sign: (each) => account.sign(each) }), undefined);
+});
+
+t.test("CL20: equal open transactions differ, unless they only trade", async (t) => {
+  const sender = createSender(options);
+  const payment = transfer({ to: account.id, asset: 3, amount: 1n });
+  const [place, cancel] = [placeOrder(ORDER), cancelOrder({ market: 1, id: 1 })];
+  const deposit = encodeMarketOperation({ type: "deposit", subaccount: 0, asset: 3, grains: 1 });
+  for (const [name, operations, count] of [
+    ["a payment and a cancel", [payment, cancel], 2],
+    ["a payment and an order", [payment, place], 2],
+    ["a deposit and a cancel", [deposit, cancel], 2],
+    ["an order with its deposit", [deposit, place], 1],
+    ["an order with more gas", [place, gasSlot(5)], 1],
+    ["a cancel", [cancel], 1],
+  ] as const) {
+    const prepare = () => sender.prepare(operations, { isSealed: false, nonce: 0, fee: 1_000n });
+    const signed = [await prepare(), await prepare()];
+    t.equal(new Set(signed.flatMap((each) => ("type" in each ? [] : [each.hash]))).size, count, name);
+  }
 });
 
 t.test("CL27: a busy key moves to libsodium, and its signatures stay the same", async (t) => {
