@@ -55,6 +55,8 @@ export interface ParsedTransaction {
   readonly decoded?: unknown;
   /** This node's decryption share, if it was computed in advance. It is not part of `bytes`. */
   readonly ownShare?: OwnShare | undefined;
+  /** Set by a builder that has verified that the signature is valid only in the transaction's group (B10). Only a dry run reads it. */
+  readonly isSignedForGroup?: boolean | undefined;
 }
 
 /** This node's share of one sealed transaction under the key of this id. Nobody else may see it before the transaction's block may be
@@ -240,8 +242,8 @@ export interface Simulation {
 export interface SimulatedGroup {
   /** A group that is not all or none is always included, with a receipt for each transaction. */
   readonly result: GroupResult;
-  /** By how much the group would change what `payee` has available in the fee asset. For a group that is not all or none, it is at
-   *  most the fees. */
+  /** By how much the group would change what `payee` has available in the fee asset. A transaction that could also run in
+   *  somebody else's block adds at most its fee (L22). */
   readonly gain: bigint;
 }
 

@@ -75,7 +75,10 @@ export function createSearchers(options: {
     if (tip > 0n) transactions.push(sign(actor, [transferOf(accounts[at] as Actor, tip)]));
     if (isFailing) transactions.splice(stream.below(transactions.length + 1), 0, sign(actor, [transferOf(payee, FUNDS * 2n)]));
     // One account signs all transactions of a group.
-    if (isLatest && stream.chance(TOGETHER_CHANCE)) signTogether(transactions, actor);
+    const isTogether = isLatest && stream.chance(TOGETHER_CHANCE);
+    if (isTogether) signTogether(transactions, actor);
+    // L22: from rules 2 on, a builder counts a transfer as a tip only if it is signed for its group.
+    const counted = isLatest && !isTogether ? 0n : tip;
     const isToAll = stream.chance(TO_ALL_CHANCE);
     const lie = stream.chance(LYING_CHANCE) ? 1_000n : 0n;
     const bytes = stream.chance(OPEN_CHANCE) ? stream.pick(transactions) : undefined;
@@ -89,7 +92,7 @@ export function createSearchers(options: {
       transactions,
       heights,
       open,
-      tip: tip + BigInt((isLatest ? FEE_FOR_BUILDER : feeOf(1)) * count) + lie,
+      tip: counted + BigInt((isLatest ? FEE_FOR_BUILDER : feeOf(1)) * count) + lie,
     };
   }
 

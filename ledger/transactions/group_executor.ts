@@ -19,6 +19,8 @@ interface GroupFlags {
   isInDryRun: boolean;
 }
 
+type OnExecuted = (transaction: ParsedTransaction) => void;
+
 export class GroupExecutor {
   readonly #state: LedgerState;
   readonly #executor: TransactionExecutor;
@@ -55,19 +57,25 @@ export class GroupExecutor {
     this.#gasLeft = BUNDLE_GAS_MAX;
     undo.open();
     this.#runtime.isInDryRun = true;
-    let available = this.#availableOf(key);
     const results = groups.map(({ transactions, isAllOrNone }): SimulatedGroup => {
-      const result = isAllOrNone ? this.#runGroup(transactions) : this.#runEach(transactions);
-      const before = available;
-      available = this.#availableOf(key);
-      return { result, gain: isAllOrNone ? available - before : this.#withinFees(available - before, transactions) };
+      let available = this.#availableOf(key);
+      let gain = 0n;
+      const onExecuted = (transaction: ParsedTransaction): void => {
+        const before = available;
+        available = this.#availableOf(key);
+        // Rules 1 know no signature for a group, so a tip cannot be told from another payment.
+        const mayTip = isAllOrNone && (rules === 1 || transaction.isSignedForGroup === true);
+        gain += mayTip ? available - before : this.#withinFee(available - before, transaction);
+      };
+      const result = isAllOrNone ? this.#runGroup(transactions, onExecuted) : this.#runEach(transactions, onExecuted);
+      return { result, gain: result.isIncluded ? gain : 0n };
     });
     this.#runtime.isInDryRun = false;
     undo.rollBack();
     return results;
   }
 
-  #runGroup(transactions: readonly ParsedTransaction[]): GroupResult {
+  #runGroup(transactions: readonly ParsedTransaction[], onExecuted?: OnExecuted): GroupResult {
     const { undo } = this.#state;
     const receipts = new Array<TransactionReceipt>(transactions.length);
     const { meter } = this.#executor;
@@ -83,6 +91,7 @@ export class GroupExecutor {
         return { isIncluded: false, failed: receipt, position };
       }
       receipts[position] = receipt;
+      onExecuted?.(transactions[position] as ParsedTransaction);
     }
     undo.close();
     return { isIncluded: true, receipts };
@@ -98,15 +107,20 @@ export class GroupExecutor {
   }
 
   /** Each transaction succeeds or fails alone, as in the unencrypted part of a block. */
-  #runEach(transactions: readonly ParsedTransaction[]): GroupResult {
-    return { isIncluded: true, receipts: transactions.map((transaction) => this.#executor.execute(transaction)) };
+  #runEach(transactions: readonly ParsedTransaction[], onExecuted: OnExecuted): GroupResult {
+    const receipts = transactions.map((transaction) => {
+      const receipt = this.#executor.execute(transaction);
+      onExecuted(transaction);
+      return receipt;
+    });
+    return { isIncluded: true, receipts };
   }
 
-  /** L22: a payment in the open lane reaches the payee whoever builds the block, so a builder must not bid it away. */
-  #withinFees(gain: bigint, transactions: readonly ParsedTransaction[]): bigint {
+  /** L22: a payment that is signed for itself reaches the payee whoever builds the block, so a builder must not bid it away. */
+  #withinFee(gain: bigint, transaction: ParsedTransaction): bigint {
     if (gain <= 0n) return gain;
-    const fees = transactions.map((each) => feesOf(each, this.#terms)).reduce((sum, { fee, atFloors = fee }) => sum + atFloors, 0n);
-    return gain < fees ? gain : fees;
+    const { fee, atFloors = fee } = feesOf(transaction, this.#terms);
+    return gain < atFloors ? gain : atFloors;
   }
 
   /** L7: what the account of this key can spend; 0 while it is not open. */

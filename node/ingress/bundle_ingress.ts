@@ -54,6 +54,10 @@ const NOT_OPEN: Refusal = {
   advice: "A bundle holds signed open transactions only. Leave out sealed ones and messages of the key generation.",
 };
 
+type Verdict =
+  | { readonly ok: true; readonly areSignedAlone: readonly boolean[] }
+  | { readonly ok: false; readonly refusal: Refusal; readonly position: number | undefined };
+
 export function createBundleIngress(options: {
   readonly parse: (bytes: Uint8Array) => ParseResult;
   /** Why the transaction can never execute, whatever precedes it and however long it waits. */
@@ -74,19 +78,22 @@ export function createBundleIngress(options: {
 }): BundleIngress {
   let checking = 0;
 
-  /** Returns the rejection and the transaction's position, or undefined if each transaction is signed, alone or for its group. */
-  function verify(checks: readonly SignatureCheck[]): Promise<{ readonly refusal: Refusal; readonly position?: number } | undefined> {
+  /** Finds out how each transaction is signed: alone or for its group. */
+  function verify(checks: readonly SignatureCheck[]): Promise<Verdict> {
     return new Promise((resolve) => {
       // Each signature is checked twice: results[i] as signed alone, and results[checks.length + i] as signed for the group.
       const isTaken = options.workers.verify([...checks, ...groupChecksOf(checks)], (results) => {
-        if (results === undefined) return resolve({ refusal: BUSY });
+        if (results === undefined) return resolve({ ok: false, refusal: BUSY, position: undefined });
         const isValid = (index: number): boolean => results[index]?.isValid === true;
-        const firstNotSignedAlone = checks.findIndex((_, index) => !isValid(index));
+        const areSignedAlone = checks.map((_, index) => isValid(index));
+        const firstNotSignedAlone = areSignedAlone.indexOf(false);
         const wrong = checks.findIndex((_, index) => !isValid(index) && !isValid(checks.length + index));
-        if (wrong >= 0) resolve({ refusal: BAD_SIGNATURE, position: wrong });
-        else resolve(firstNotSignedAlone >= 0 && options.rules() === 1 ? { refusal: TOO_EARLY, position: firstNotSignedAlone } : undefined);
+        if (wrong >= 0) resolve({ ok: false, refusal: BAD_SIGNATURE, position: wrong });
+        else if (firstNotSignedAlone >= 0 && options.rules() === 1)
+          resolve({ ok: false, refusal: TOO_EARLY, position: firstNotSignedAlone });
+        else resolve({ ok: true, areSignedAlone });
       });
-      if (!isTaken) resolve({ refusal: BUSY });
+      if (!isTaken) resolve({ ok: false, refusal: BUSY, position: undefined });
     });
   }
 
@@ -107,10 +114,11 @@ export function createBundleIngress(options: {
       checks.push(result.signature);
     }
     checking += 1;
-    const wrong = await verify(checks);
+    const verdict = await verify(checks);
     checking -= 1;
-    if (wrong !== undefined) return { ok: false, refusal: wrong.refusal, position: wrong.position };
-    const added = options.builder.submit({ from, to, tip, transactions: parsed });
+    if (!verdict.ok) return verdict;
+    const marked = parsed.map((transaction, index) => ({ ...transaction, isSignedForGroup: !verdict.areSignedAlone[index] }));
+    const added = options.builder.submit({ from, to, tip, transactions: marked });
     if (!added.ok) return { ok: false, refusal: added.refusal, position: undefined };
     options.onTaken();
     return { ok: true, id: added.id };

@@ -63,7 +63,11 @@ export function createShippedBuilder(options: {
     submit({ transactions, heights, tip }) {
       const parsed = transactions.flatMap((bytes) => {
         const result = parse(bytes);
-        return result.ok ? [result.transaction] : [];
+        if (!result.ok) return [];
+        // Searchers forge nothing, so a signature that is not valid alone is one for the group.
+        const { transaction, signature: check } = result;
+        const isSignedForGroup = check !== undefined && !fixture.ed25519.verify(check.publicKey, check.message, check.signature);
+        return [{ ...transaction, isSignedForGroup }];
       });
       if (parsed.length !== transactions.length) return;
       builder.submit({ from: Height.of(heights[0]), to: Height.of(heights[1]), tip, transactions: parsed });

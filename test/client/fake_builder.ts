@@ -67,7 +67,8 @@ export function createFakeBuilder(given: {
     const isValid = ({ publicKey, message, signature }: SignatureCheck): boolean => verifyEd25519(publicKey, message, signature);
     const inGroup = groupChecksOf(checks);
     if (!checks.every((check, index) => isValid(inGroup[index] as SignatureCheck) || isValid(check))) throw new Error("badly signed");
-    const added = pool.add({ from, to, tip, transactions: parsed });
+    const marked = parsed.map((each, index) => ({ ...each, isSignedForGroup: !isValid(checks[index] as SignatureCheck) }));
+    const added = pool.add({ from, to, tip, transactions: marked });
     return added.ok ? added : { ok: false, refusal: added.refusal, position: undefined };
   }
 

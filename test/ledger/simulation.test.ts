@@ -46,16 +46,19 @@ function simulate(
     readonly payee?: AccountId;
     readonly height?: number;
     readonly timeMs?: number;
+    readonly rules?: Simulation["rules"];
+    /** The members of groups that are not signed for their group. */
+    readonly signedAlone?: readonly TransactionPayload[];
     readonly groups: readonly { readonly payloads: readonly TransactionPayload[]; readonly isAllOrNone: boolean }[];
   },
 ): readonly SimulatedGroup[] {
   const simulation: Simulation = {
-    rules: fixture.genesis.parameters.rules,
+    rules: options.rules ?? fixture.genesis.parameters.rules,
     height: Height.of(options.height ?? fixture.ledger.height + 1),
     timeMs: TimestampMs.of(options.timeMs ?? fixture.model.timeMs),
     payee: options.payee ?? CAROL,
     groups: options.groups.map(({ payloads, isAllOrNone }) => ({
-      transactions: payloads.map((payload) => fixture.parse(payload)),
+      transactions: payloads.map((payload) => ({ ...fixture.parse(payload), isSignedForGroup: !options.signedAlone?.includes(payload) })),
       isAllOrNone,
     })),
   };
@@ -91,12 +94,11 @@ t.test("L22: gain: fees of what is included, and what a bundle pays to the payee
   });
   t.strictSame(
     results.map(({ gain }) => gain),
-    [13n + 400n + 16n, 0n, 3n * 13n, -5n],
+    [13n + 400n + 16n, 0n, 2n * 13n, -5n],
     "who pays a fee to itself has lost nothing",
   );
   const funding = fixture.payload(ALICE, [transfer(CAROL, 900n)]);
   t.match(simulate(fixture, { groups: [each(funding)] }), [{ gain: 13n }], "a payment in the open lane is no income of building");
-  t.match(simulate(fixture, { groups: [allOrNone(funding)] }), [{ gain: 913n }]);
   t.match(results[1], {
     result: { isIncluded: false, position: 1, failed: { code: TX.operationsFailed, operationCodes: [OP.sameAccount] } },
   });
@@ -106,6 +108,19 @@ t.test("L22: gain: fees of what is included, and what a bundle pays to the payee
     [TX.ok, TX.operationsFailed, TX.unknownSender],
   );
   t.equal(fixture.ledger.root, root);
+});
+
+t.test("L22: gain: from rules 2 on, only what is signed for its group counts for more than its fee", async (t) => {
+  const fixture = bundleFixture();
+  const funding = fixture.payload(ALICE, [transfer(CAROL, 900n)]);
+  const tip = fixture.payload(ALICE, [transfer(CAROL, 400n)]);
+  const spending = fixture.payload(CAROL, [transfer(BOB, 50n)]);
+  const gainOf = (rules: Simulation["rules"], ...payloads: readonly TransactionPayload[]) =>
+    simulate(fixture, { rules, signedAlone: [funding, spending], groups: [allOrNone(...payloads)] })[0]?.gain;
+  t.equal(gainOf(2, funding), 13n);
+  t.equal(gainOf(2, funding, tip), 13n + 413n, "a tip beside it counts, and does not make it one");
+  t.equal(gainOf(2, funding, spending), 13n - 50n, "it hides no loss");
+  t.equal(gainOf(1, funding), 913n, "rules 1 have no other way to tip");
 });
 
 t.test("L6 L22: a linked chain that fails in a group of each for itself: takes back itself alone", async (t) => {
@@ -230,10 +245,20 @@ function expectedGroup(
   const failed = receipts[position];
   if (group.isAllOrNone && failed !== undefined)
     return { expected: { result: { isIncluded: false, failed, position }, gain: 0n }, kept: before };
-  const change = withGroup.balance - without.balance;
-  const fees = group.transactions.reduce((sum, transaction) => sum + fixture.ledger.query("fees", transaction).fee, 0n);
-  const expected: SimulatedGroup = { result: { isIncluded: true, receipts }, gain: group.isAllOrNone || change < fees ? change : fees };
-  return { expected, kept: [...before, ...group.transactions] };
+  const result = { isIncluded: true, receipts } as const;
+  const kept = [...before, ...group.transactions];
+  if (group.isAllOrNone) return { expected: { result, gain: withGroup.balance - without.balance }, kept };
+  let { balance } = without;
+  let gain = 0n;
+  for (const [index, transaction] of group.transactions.entries()) {
+    const after = index === group.transactions.length - 1 ? withGroup : gainOf(kept.slice(0, before.length + index + 1));
+    const change = after.balance - balance;
+    const { fee } = fixture.ledger.query("fees", transaction);
+    balance += change;
+    gain += change;
+    if (change > fee) gain -= change - fee;
+  }
+  return { expected: { result, gain }, kept };
 }
 
 const simulationPlan = fc.record({

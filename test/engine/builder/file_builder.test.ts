@@ -18,7 +18,9 @@ const pay = (block: BlockToBuild, amount = 1n) => block.sign([transfer(MAKER, am
 function start(build: (block: BlockToBuild) => unknown) {
   const fixture = createFileFixture(inThread({ name: "test", build } as BuilderDefinition));
   const pending = fixture.pending([MAKER, transfer(TRADER, 5n)], [TRADER, transfer(MAKER, 6n)]);
-  const bundle = fixture.pending([MAKER, transfer(BUILDER, 50n)], [TRADER, transfer(BUILDER, 50n)]);
+  const bundle = fixture
+    .pending([MAKER, transfer(BUILDER, 50n)], [TRADER, transfer(BUILDER, 50n)])
+    .map((each) => ({ ...each, isSignedForGroup: true }));
   const submitted = fixture.builder.submit({ from: Height.of(1), to: Height.of(9), tip: 100n, transactions: bundle });
   if (!submitted.ok) throw new Error(submitted.refusal.code);
   return { ...fixture, pending, bundle, id: submitted.id };
@@ -44,6 +46,19 @@ t.test("BF1: a file that returns pack() makes the bid of the plain builder", asy
     return must(fixture.consider(fixture.pending([MAKER, transfer(BUILDER, 500n)], [TRADER, transfer(MAKER, 6n)]))).bid;
   });
   t.same(own, plain);
+});
+
+t.test("L22: no builder bids away a payment that funds it, whether a searcher or its own file puts that into a group", async (t) => {
+  const grouping = inThread({ name: "test", build: (block) => ({ groups: [block.transactions], transactions: [] }) });
+  const promised = ({ file, tip }: { readonly file?: typeof grouping; readonly tip?: bigint }): bigint => {
+    const fixture = createFileFixture(file);
+    const transactions = fixture.pending([MAKER, transfer(BUILDER, 900n)]);
+    if (tip !== undefined) t.ok(fixture.builder.submit({ from: Height.of(1), to: Height.of(9), tip, transactions }).ok);
+    return promiseOf(must(fixture.consider(transactions)).bid);
+  };
+  const open = promised({});
+  t.ok(open < 100n);
+  t.same([promised({ tip: 900n }), promised({ tip: 0n }), promised({ file: grouping })], [open, open, open]);
 });
 
 t.test("BF1: simulate names gains and errors, the markets can be read, and nothing changes", async (t) => {

@@ -67,7 +67,8 @@ function createFixture() {
     ledger,
     parse,
     bundle(plans: readonly Plan[], tip: bigint): CandidateBundle | undefined {
-      const read = readBundle({ from: Height.of(1), to: Height.of(9), tip, transactions: plans.map(parse) }, { transactionsMax: 16 });
+      const transactions = plans.map((plan) => ({ ...parse(plan), isSignedForGroup: true }));
+      const read = readBundle({ from: Height.of(1), to: Height.of(9), tip, transactions }, { transactionsMax: 16 });
       return read.ok ? { ...read.bundle, worth: tip } : undefined;
     },
     pack(
@@ -94,6 +95,7 @@ function createFixture() {
       return {
         raised: ledger.query("feeBalance", RECIPIENT) - before,
         areGroupsIncluded: bundle.every(({ isIncluded }) => isIncluded) && bundle.length === groups.length,
+        succeeded: receipts.filter(({ code }) => code === 0).map(({ hash }) => hash),
         arePaid: receipts.every(({ operationCodes }) => operationCodes.length > 0),
       };
     },
@@ -124,7 +126,7 @@ t.test(
     t.equal(packed.left.get(broke.id)?.type, "simulationFailed");
     t.same(packed.left.get(stingy.id), { type: "tipNotPaid", declared: 500n, measured: 10n + FEE });
     t.equal(packed.gain, 200n + 3n * FEE);
-    t.same(fixture.execute(packed), { raised: packed.gain, areGroupsIncluded: true, arePaid: true });
+    t.hasStrict(fixture.execute(packed), { raised: packed.gain, areGroupsIncluded: true, arePaid: true });
   },
 );
 
@@ -144,7 +146,7 @@ const arbitraryPlan = fc
   );
 
 t.test(
-  "K7: pack under random transfers: executing the block raises the recipient's balance by the gain, and all of it runs or pays",
+  "K7: pack under random transfers: executing the block raises the recipient's balance by gain and open payments, and all runs or pays",
   async (t) => {
     const bundles = fc.array(fc.tuple(fc.array(arbitraryPlan, { minLength: 1, maxLength: 3 }), fc.bigInt({ min: 0n, max: 400n })), {
       maxLength: 8,
@@ -159,8 +161,12 @@ t.test(
           wanted.flatMap(([members, tip]) => fixture.bundle(members, tip) ?? []).map((bundle) => [bundle.id, bundle]),
         );
         const packed = fixture.pack(plans.map(fixture.parse), [...candidates.values()], { transactionsMax });
-        const { raised, areGroupsIncluded, arePaid } = fixture.execute(packed);
-        return raised === packed.gain && areGroupsIncluded && arePaid && packed.tail.length <= transactionsMax;
+        const { raised, succeeded, areGroupsIncluded, arePaid } = fixture.execute(packed);
+        const payments = new Map(
+          plans.map((plan) => [fixture.parse(plan).hash, plan.operations.find((each) => each.account === RECIPIENT)]),
+        );
+        const funding = succeeded.reduce((sum, hash) => sum + (payments.get(hash)?.amount ?? 0n), 0n);
+        return raised === packed.gain + funding && areGroupsIncluded && arePaid && packed.tail.length <= transactionsMax;
       },
     );
     holds(t, property, 120);

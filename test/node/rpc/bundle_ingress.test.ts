@@ -1,9 +1,11 @@
 /** How a bundle reaches the builder: parsing, signatures, lasting refusals and limits. */
 
 import t from "tap";
+import { prepareBundle } from "../../../client/bundles.ts";
 import { type Account, accountFromSeed } from "../../../client/keys.ts";
-import { signOpen } from "../../../client/open.ts";
+import { type PreparedTransaction, signOpen } from "../../../client/open.ts";
 import { transfer } from "../../../client/operations.ts";
+import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { BUILDER_LIMITS, createBuilder } from "../../../engine/builder/builder.ts";
 import { STRATEGIES } from "../../../engine/builder/strategies.ts";
@@ -99,6 +101,45 @@ t.test("createBundleIngress: parsed and checked, it reaches the builder; refusal
   t.match(await submit(5, 4), { ok: false, refusal: { code: "nonceOrder" }, position: undefined });
   t.equal(taken(), 1, "nothing that was refused wakes the builder");
   t.equal(builder.status.bundles.count, 1);
+});
+
+t.test("B10 L22: createBundleIngress: the builder learns which transactions are signed for their group", async (t) => {
+  const { ledger } = createFakeNode({ accounts: [ALICE.id] });
+  const [own, foreign] = [ALICE, STRANGER].map((account) => {
+    const operations = [transfer({ to: ACCOUNT, asset: 3, amount: 900n })];
+    const signed = signOpen({ account, chainId: ledger.chainId, nonce: 0, expiryHeight: Height.of(50), feeMax: 100n, operations });
+    if (!signed.ok) throw new Error(signed.reason);
+    return signed.transaction;
+  }) as [PreparedTransaction, PreparedTransaction];
+  const terms = { from: Height.of(1), to: Height.of(9), tip: 1n };
+  // A copy cannot be signed again, like a transaction that a searcher has seen.
+  const prepared = prepareBundle({ ...terms, rules: 2, transactions: [{ ...foreign }, own] });
+  if (!prepared.ok) throw new Error(prepared.reason);
+  const builder = newBuilder();
+  let marks: unknown;
+  const ingress = createBundleIngress({
+    parse: (bytes) => ledger.parse(bytes),
+    lastingRefusal: () => undefined,
+    workers: {
+      verify(checks, done) {
+        done(checks.map(({ publicKey, message, signature }) => ({ isValid: verifyEd25519(publicKey, message, signature) })));
+        return true;
+      },
+    },
+    builder: {
+      submit(contents) {
+        marks = contents.transactions.map(({ isSignedForGroup }) => isSignedForGroup);
+        return builder.submit(contents);
+      },
+    },
+    rules: () => LATEST_RULES,
+    onTaken: () => undefined,
+    limiter: createRateLimiter({ perSecond: 1, burst: 1, nowMs: 0 }),
+    elapsedMs: () => 0,
+    checkingMax: 1,
+  });
+  t.match(await ingress.submit({ ...terms, transactions: prepared.bundle.transactions.map(({ bytes }) => bytes) }), { ok: true });
+  t.strictSame(marks, [false, true]);
 });
 
 t.test("lastingRefusal: a used nonce, another chain or too low a fee can never run; funds and nonces ahead may come right", async (t) => {
