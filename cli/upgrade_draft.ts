@@ -4,7 +4,6 @@ import { usageFailure } from "../command/failure.ts";
 import { integerOf } from "../command/options.ts";
 import type { ModuleCommands } from "../command/sdk/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../command/sdk/node_option.ts";
-import { hasEarlierDefaults } from "../node/config/genesis_revision.ts";
 import type { PlannableModule } from "../node/config/named_modules.ts";
 import { defaultParametersOf, type PlanTerms, planTermsOf } from "../node/config/plan_defaults.ts";
 import { readableFieldsOf } from "../node/config/plan_values.ts";
@@ -14,6 +13,7 @@ import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration
 import { REVISION_MODULES, revision } from "../types/modules/revision.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../types/modules/upgrade_plan.ts";
 import { meantHint } from "../types/near.ts";
+import { hasEarlierDefaults } from "../types/revisions.ts";
 import type { ModulesResponse } from "../types/rpc/module_routes.ts";
 import type { FieldKind } from "../types/schema/fields.ts";
 

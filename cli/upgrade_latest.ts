@@ -6,6 +6,7 @@ import type { NodeChoice } from "../command/sdk/node_option.ts";
 import { encodeModules } from "../node/config/named_modules.ts";
 import { NO_NAMES } from "../node/config/plan_names.ts";
 import { baseVersionOf } from "../types/modules/base_version.ts";
+import { isActiveVersion } from "../types/modules/version_numbers.ts";
 import type { ModulesResponse } from "../types/rpc/module_routes.ts";
 import { checkPlan, findObstacle } from "./upgrade_check.ts";
 import { findModule, HEIGHT_DEFAULT, heightOf } from "./upgrade_draft.ts";
@@ -33,7 +34,7 @@ export async function planLatest(names: readonly string[], chain: Chain, options
   const all = raisesOf(list, modules);
   for (const name of names) {
     const { id } = findModule(name, modules).api;
-    const isActive = [...list.modules, ...list.configured].some((each) => each.id === id && each.version > 0);
+    const isActive = [...list.modules, ...list.configured].some((each) => each.id === id && isActiveVersion(each.version));
     if (!isActive && !all.some((raise) => raise.name === name))
       throw usageFailure(`${name} is not active on this chain; leave out --latest to activate it`);
   }

@@ -10,7 +10,7 @@ import { groupHashOf } from "../crypto/group.ts";
 import { bundleMessageBytes } from "../types/blocks/bid.ts";
 import type { AccountId, BundleId, GroupHash, Height } from "../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX, TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
-import type { ProtocolRules } from "../types/protocol_rules.ts";
+import { bindsGroups, type ProtocolRules } from "../types/protocol_rules.ts";
 import { messageBytesOf, SEALED_SIZE_CLASS_MAX } from "../types/sealing/envelope.ts";
 import {
   type Operation,
@@ -96,7 +96,7 @@ export function groupOf(members: readonly TransactionTerms[]): GroupHash | undef
 function signedTogether({ transactions, rules }: Parameters<typeof prepareBundle>[0]): readonly PreparedTransaction[] {
   const payloads = transactions.map(({ bytes }) => payloadOf(bytes));
   const [first] = payloads;
-  if (first === undefined || (rules ?? rulesObserved(first.chainId)) === 1) return [...transactions];
+  if (first === undefined || !bindsGroups(rules ?? rulesObserved(first.chainId))) return [...transactions];
   if (!payloads.every((payload) => payload !== undefined)) return [...transactions];
   const group = groupHashOf(payloads.map((payload) => transactionPayloadCodec.encode(payload)));
   return transactions.map((transaction) => signedForGroup(transaction, group));

@@ -7,7 +7,7 @@ import { type BlockHeader, isTail } from "../types/blocks/block.ts";
 import type { Epoch, TimestampMs, ValidatorIndex } from "../types/ids.ts";
 import { Height, View, ZERO_HASH } from "../types/ids.ts";
 import { BLOCK_BODY_BYTES_MAX, BLOCK_TIME_DRIFT_MS_MAX, BLOCK_TRANSACTIONS_MAX, EXECUTION_LAG_MAX } from "../types/limits.ts";
-import { FIRST_RULES, type ProtocolRules, SWITCHED_RULES } from "../types/protocol_rules.ts";
+import { type ProtocolRules, SWITCHED_RULES, stopsAtCommonHeights } from "../types/protocol_rules.ts";
 import { nameableAbove } from "../types/sync/common_heights.ts";
 import type { ParentFacts } from "./block_tree.ts";
 import type { ConsensusConfig } from "./interface.ts";
@@ -56,7 +56,7 @@ export function faultUnderParent(
   if (header.timeMs <= parent.timeMs) return "timeNotAfterParent";
   if (header.executedHeight < parent.executedHeight) return "executionBelowParent";
   if (header.rules < parent.rules) return "rulesBelowParent";
-  if (header.rules > FIRST_RULES && header.executedHeight > nameableAbove(parent.executedHeight, commonHeightsApart))
+  if (stopsAtCommonHeights(header.rules) && header.executedHeight > nameableAbove(parent.executedHeight, commonHeightsApart))
     return "commonHeightSkipped";
   return isEpochEndValid(header, parent) ? undefined : "wrongEnd";
 }

@@ -19,6 +19,7 @@ import { BLOCK_EXPIRIES_MAX, BLOCK_WORK_MAX, EXPIRY_WORK } from "../types/fees/w
 import type { ChainParameters } from "../types/genesis.ts";
 import type { StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/root_limits.ts";
+import { reportsPaidBid } from "../types/protocol_rules.ts";
 import { changesOf } from "../types/revisions.ts";
 import type { OpenResult } from "../types/sealing/sealing.ts";
 import type { Span } from "../types/transactions/plain.ts";
@@ -167,7 +168,7 @@ export class BlockExecutor {
       stateRoot: toHex<StateRoot>(state.root()),
       receipts,
       ...(bundle === undefined ? {} : { bundle }),
-      ...(paid === undefined || block.rules === 1 ? {} : { paid }),
+      ...(paid === undefined || !reportsPaidBid(block.rules) ? {} : { paid }),
       ...(bidders.length === 0 ? {} : { bidders }),
       ...(events === undefined ? {} : { events }),
       ...declared,

@@ -1,6 +1,6 @@
 /** House rules that neither the compiler nor the linter sees: import direction, purity, file and function size, names, headers,
- *  rule numbers, links, overridden limits, unbounded reads, failures taken for absence. `npm run tidy [FOLDER]` prints one line per
- *  finding, `path:line rule message`, and fails on any. */
+ *  rule numbers, links, overridden limits, unbounded reads, failures taken for absence, versions compared with numbers.
+ *  `npm run tidy [FOLDER]` prints one line per finding, `path:line rule message`, and fails on any. */
 
 import { runCommand } from "../command/run.ts";
 import { checkAbsence } from "./tidy/absence.ts";
@@ -11,13 +11,13 @@ import { checkOverrides } from "./tidy/overrides.ts";
 import { type Finding, readProject } from "./tidy/project.ts";
 import { checkPurity } from "./tidy/purity.ts";
 import { checkReads } from "./tidy/reads.ts";
+import { checkVersions } from "./tidy/versions.ts";
 
 /** All findings of the project in `root`, sorted by path and line. */
 export function tidyProject(root: string): Finding[] {
   const project = readProject(root);
-  const findings = [checkImports, checkPurity, checkFiles, checkDocuments, checkOverrides, checkReads, checkAbsence].flatMap((check) =>
-    check(project),
-  );
+  const checks = [checkImports, checkPurity, checkFiles, checkDocuments, checkOverrides, checkReads, checkAbsence, checkVersions];
+  const findings = checks.flatMap((check) => check(project));
   return findings.sort((a, b) => (a.path === b.path ? a.line - b.line : a.path < b.path ? -1 : 1));
 }
 

@@ -17,7 +17,7 @@ import { GENESIS_ASSETS_MAX, VALIDATORS_MAX, WEIGHT_MAX } from "./limits.ts";
 import { type FeeLevel, LISTED_MARKETS_MAX, type Listings, type MarketParameters } from "./markets/parameters.ts";
 import type { MembersParameters } from "./members/members.ts";
 import { PLAN_BYTES_MAX, type UpgradePlan, upgradePlanCodec } from "./modules/upgrade_plan.ts";
-import { FIRST_RULES, type ProtocolRules, protocolRulesOf } from "./protocol_rules.ts";
+import { FIRST_RULES, hasDepositsAndBurning, type ProtocolRules, protocolRulesOf } from "./protocol_rules.ts";
 import { type Validator, validatorType } from "./votes/validator_set.ts";
 
 export const GENESIS_BALANCES_MAX = 65_536;
@@ -183,7 +183,7 @@ export const laterGenesisCodec: Codec<Genesis> = defineCodec({
   toSsz: (genesis: Genesis) => ({ ...fieldsToSsz(genesis), parameters: genesis.parameters }),
   fromSsz: (value) => {
     const rules = protocolRulesOf(value.parameters.rules);
-    if (rules === undefined || rules === FIRST_RULES || value.parameters.feeBurnPercent > 100) return undefined;
+    if (rules === undefined || !hasDepositsAndBurning(rules) || value.parameters.feeBurnPercent > 100) return undefined;
     return fromFields(value, { ...value.parameters, rules });
   },
 });
@@ -191,13 +191,13 @@ export const laterGenesisCodec: Codec<Genesis> = defineCodec({
 /** Can these parameters be encoded? Format 3 has no fields for what came after rules 1. */
 export function areParametersOfOneFormat(parameters: Omit<ChainParameters, "sealingSuite">): boolean {
   const { rules, accountDeposit, assetDeposit, feeBurnPercent } = parameters;
-  return rules !== FIRST_RULES || (accountDeposit === 0n && assetDeposit === 0n && feeBurnPercent === 0);
+  return hasDepositsAndBurning(rules) || (accountDeposit === 0n && assetDeposit === 0n && feeBurnPercent === 0);
 }
 
 const plainGenesisCodec: Omit<Codec<Genesis>, "name" | "version" | "bytesMax"> = {
   encode(genesis) {
     assert(areParametersOfOneFormat(genesis.parameters), "deposits and burnt fees need later rules than the first");
-    return (genesis.parameters.rules === FIRST_RULES ? firstGenesisCodec : laterGenesisCodec).encode(genesis);
+    return (hasDepositsAndBurning(genesis.parameters.rules) ? laterGenesisCodec : firstGenesisCodec).encode(genesis);
   },
   decode: (bytes) => (bytes[0] === firstGenesisCodec.version ? firstGenesisCodec : laterGenesisCodec).decode(bytes),
 };

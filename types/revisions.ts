@@ -364,6 +364,12 @@ export function openAt(revision: number, modules: readonly string[]): readonly s
   return ENTRIES.flatMap(([, change]) => (isOpen(change) ? [change.without] : []));
 }
 
+/** UP17: an earlier revision keeps the defaults that its release had for founding files, so that `--revision` repeats a chain id. */
+export const hasEarlierDefaults = (revision = LATEST_REVISION): boolean => revision < 5;
+
+/** A chain without the module `revision` has revision 0. */
+export const isRevised = (revision: number): boolean => revision > 0;
+
 assert(
   ENTRIES.every(([, { revision }]) => revision >= 1 && revision <= LATEST_REVISION),
   "every change belongs to a revision from 1 to the latest",

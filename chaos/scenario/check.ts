@@ -1,6 +1,7 @@
 /** Cross-field validation of a scenario: named validators exist, lists are consistent, times lie within their phase, and the expectation
  *  is achievable (SC2). schema.ts has checked each value by itself. */
 
+import { isFirstVersion } from "../../types/modules/version_numbers.ts";
 import { isInstant, storeLostBy } from "../faults/traits.ts";
 import { faultCountMistakes, timingMistakes } from "./check_timing.ts";
 import { matrixMistakes } from "./latency.ts";
@@ -107,7 +108,7 @@ function marketMistakes({ markets, modules, application }: Scenario): Mistake[] 
   if (markets.flood === true && needsTraders) return [{ path: "markets.flood", message: "goes without upgradeAtMs and strategies" }];
   if (markets.upgradeAtMs === undefined) return [];
   const path = "markets.upgradeAtMs";
-  if (markets.version !== 1) return [{ path, message: "needs version: 1" }];
+  if (!isFirstVersion(markets.version)) return [{ path, message: "needs version: 1" }];
   return (modules?.upgrades.length ?? 0) > 0 ? [{ path, message: "goes without modules.upgrades, whose plans would replace it" }] : [];
 }
 

@@ -12,7 +12,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { type ChainId, ZERO_HASH } from "../../types/ids.ts";
 import { TAIL_BYTES_MAX, TAIL_OPERATIONS_MAX, TAIL_TRANSACTIONS_MAX } from "../../types/limits.ts";
-import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import { hasBidShares, type ProtocolRules } from "../../types/protocol_rules.ts";
 import { SEALED_SIZE_CLASS_MAX } from "../../types/sealing/envelope.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 
@@ -58,7 +58,7 @@ export function faultOfBid(bid: Bid | undefined, header: HeaderOfBid): BidFault 
 
 /** Does the bid use only payment terms that these protocol rules allow (B1)? */
 export function isOfRules({ share }: Pick<Bid, "share">, rules: ProtocolRules): boolean {
-  return (share === undefined) === (rules === 1);
+  return (share === undefined) === !hasBidShares(rules);
 }
 
 /** Finds an error in the unencrypted part: the transactions after the sealed lane and the bundle (B4). */

@@ -6,7 +6,7 @@ import { type BidContent, bidSigningBytes, bundleLabelOf, encodeBundle, type Off
 import type { Opportunity } from "../../types/blocks/building.ts";
 import { hashesOf } from "../../types/collections/hash_column.ts";
 import { type BidHash, View, ZERO_HASH } from "../../types/ids.ts";
-import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import { hasBidShares, type ProtocolRules } from "../../types/protocol_rules.ts";
 import type { KeyId, SealingKey } from "../../types/sealing/sealing.ts";
 import type { BuilderOptions } from "./interface.ts";
 import type { BidContents } from "./packing.ts";
@@ -28,7 +28,7 @@ export function termsOf({
   readonly gain: bigint;
   readonly rules: ProtocolRules;
 }): BidTerms {
-  if (rules === 1) return { value: offer };
+  if (!hasBidShares(rules)) return { value: offer };
   const amount = offer - VALUE_MIN < gain ? offer - VALUE_MIN : gain;
   return { value: offer - amount, share: { amount, gain } };
 }

@@ -3,6 +3,7 @@
 import { fetchAs, type NodeChoice } from "../../command/sdk/node_option.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { membersRoute } from "../../types/members/routes.ts";
+import { isActiveVersion } from "../../types/modules/version_numbers.ts";
 import { select } from "../../types/schema/index.ts";
 import { presentParametersOf, versionOf } from "../command/sdk/venue_changes.ts";
 import { type CustodyParameters, custody } from "../modules/custody/api.ts";
@@ -34,7 +35,9 @@ export async function readRoleHolders(choice: NodeChoice): Promise<RoleHolders> 
     ["signer", keys === undefined ? [] : decodeKeys(keys.keys)],
     ["guardian", keys === undefined ? [] : [keys.guardian]],
   ]);
-  const feeAccount = versionOf(chain, markets) === 0 ? undefined : (await fetchAs(chain, "markets", marketsRoute.response)).venue;
+  const feeAccount = isActiveVersion(versionOf(chain, markets))
+    ? (await fetchAs(chain, "markets", marketsRoute.response)).venue
+    : undefined;
   // Anybody can register an asset without a symbol.
   const issuers = catalog.assets
     .filter(({ isNamed, asset }) => isNamed || genesis.assets.some((each) => each.asset === asset))

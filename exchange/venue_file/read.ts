@@ -3,7 +3,6 @@
 import type * as z from "zod";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
-import { hasEarlierDefaults } from "../../node/config/genesis_revision.ts";
 import { symbolListOf } from "../../node/config/template_symbols.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
 import { InputError } from "../../types/assets/units.ts";
@@ -12,6 +11,7 @@ import type { AccountId } from "../../types/ids.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { meantHint } from "../../types/near.ts";
+import { hasEarlierDefaults } from "../../types/revisions.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { NamedAsset } from "../types/markets/listing.ts";
 import { type AccountOf, createAccounts } from "./accounts.ts";

@@ -12,6 +12,7 @@ import { FEE_LEVELS_MAX, type Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES, type FeeLevel, LISTED_MARKETS_MAX, type MarketParameters } from "../../types/markets/parameters.ts";
 import { baseVersionOf } from "../../types/modules/base_version.ts";
+import { isFirstVersion } from "../../types/modules/version_numbers.ts";
 import { atVersion } from "../../types/modules/versions.ts";
 import { type NamedAsset, planListings } from "../types/markets/listing.ts";
 import { venue } from "../types/venue/venue.ts";
@@ -72,9 +73,9 @@ export const venueTemplateSchema = templateSchemaOf(marketsKey);
 
 /** UP11: a genesis that needs a plan or listings anyway, which release 0.2.0 cannot read, begins with version 2 of the markets. */
 function withMarketsPlan(genesis: Resolved, { version, signers }: Partial<z.output<typeof templateMarkets>>): Resolved {
-  if (version === 1 && signers !== undefined) throw new InputError('"signers" needs version 2');
+  if (isFirstVersion(version) && signers !== undefined) throw new InputError('"signers" needs version 2');
   const isReleasedFormat = genesis.plan === undefined && genesis.listings === undefined && signers === undefined;
-  if (version === 1 || (version === undefined && isReleasedFormat)) return genesis;
+  if (isFirstVersion(version) || (version === undefined && isReleasedFormat)) return genesis;
   const latest = withLatestMarkets(genesis, version ?? 2);
   if (signers === undefined || latest.plan === undefined) return latest;
   if (latest.plan.modules.some(({ id }) => id === venue.id))

@@ -3,6 +3,7 @@
 import type { Values } from "../../types/modules/declaration.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
+import { isLaterVersion } from "../../types/modules/version_numbers.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import type { FeeMeter } from "../fees/fee_meter.ts";
 import type { LedgerState } from "../ledger_state.ts";
@@ -40,7 +41,7 @@ export function createModulesReader(current: () => Parts): ModulesReader {
     },
     get configured() {
       const { modules, meta, tree } = current().state;
-      const isUpgraded = (id: number): boolean => (tree.moduleOf(id)?.api.version ?? 1) > 1;
+      const isUpgraded = (id: number): boolean => isLaterVersion(tree.moduleOf(id)?.api.version ?? 1);
       return modules.flatMap(({ api, configured }) =>
         configured === undefined || configured.fromHeight > meta.height || isUpgraded(api.id)
           ? []

@@ -8,7 +8,7 @@ import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { isSameTable } from "../../types/modules/replacement.ts";
-import { type Changes, changesOf } from "../../types/revisions.ts";
+import { type Changes, changesOf, isRevised } from "../../types/revisions.ts";
 import { Archive, type ArchiveOptions } from "../tables/archive.ts";
 import { HistoryList } from "../tables/merkle_list.ts";
 import type { ListedTable } from "../tables/table_listing.ts";
@@ -72,7 +72,7 @@ export class ModuleTree implements Undoable {
   /** RV2: for modules that are about to replace the present ones. It lasts until `modules` is set. */
   takeRevisionOf(modules: readonly ModuleSettings[]): void {
     const steps = modules.map(({ planned, fromHeight }) => ({ revision: revisionOfEntry(planned), fromHeight }));
-    this.#step = steps.find(({ revision }) => revision > 0) ?? NO_REVISION;
+    this.#step = steps.find(({ revision }) => isRevised(revision)) ?? NO_REVISION;
   }
 
   /** Undefined until the first plan (MK3). */

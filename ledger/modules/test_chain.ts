@@ -22,7 +22,7 @@ import { revisionModuleOf } from "../../types/modules/revision.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
 import { atVersion } from "../../types/modules/versions.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
+import { isRevised, LATEST_REVISION } from "../../types/revisions.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
@@ -96,7 +96,7 @@ export function openApplicationChain(state: ModuleState): TestChain {
 
 /** Without deposits the revision module holds no funds. A module with its id or name replaces it. */
 function revisionBeside(others: readonly ModuleApi[], revision = LATEST_REVISION): readonly ModuleState[] {
-  if (revision === 0) return [];
+  if (!isRevised(revision)) return [];
   const api = revisionModuleOf(revision);
   return others.some(({ id, name }) => id === api.id || name === api.name) ? [] : [implement(api, () => ({}))];
 }

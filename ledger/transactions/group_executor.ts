@@ -4,6 +4,7 @@
 import type { GroupResult, ParsedTransaction, SimulatedGroup, Simulation, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { BUNDLE_GAS_MAX } from "../../types/fees/work.ts";
+import { bindsGroups } from "../../types/protocol_rules.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { readAmount } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
@@ -64,7 +65,7 @@ export class GroupExecutor {
         const before = available;
         available = this.#availableOf(key);
         // Rules 1 know no signature for a group, so a tip cannot be told from another payment.
-        const mayTip = isAllOrNone && (rules === 1 || transaction.isSignedForGroup === true);
+        const mayTip = isAllOrNone && (!bindsGroups(rules) || transaction.isSignedForGroup === true);
         gain += mayTip ? available - before : this.#withinFee(available - before, transaction);
       };
       const result = isAllOrNone ? this.#runGroup(transactions, onExecuted) : this.#runEach(transactions, onExecuted);

@@ -6,7 +6,8 @@ import { assert } from "../../types/assert.ts";
 import { findReplacementError } from "../../types/modules/replacement.ts";
 import { revision } from "../../types/modules/revision.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { changesOf } from "../../types/revisions.ts";
+import { isLaterVersion } from "../../types/modules/version_numbers.ts";
+import { changesOf, isRevised } from "../../types/revisions.ts";
 import { findGenesisError, genesisHintOf, openFeeAssetAccounts } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { senderAccessOf } from "../modules/account_keys.ts";
@@ -53,7 +54,7 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   const created = plan.modules.map((planned) => tree.create(knownOf(planned, state).api, { planned, fromHeight: heightOf(planned) }));
   const modules = replaced(tree.modules, created);
   // UP11: declared modules of the same plan may need the service of a later version, so that starts first.
-  const early = error === undefined ? created.filter(({ api }) => api.legacy !== undefined && api.version > 1) : [];
+  const early = error === undefined ? created.filter(({ api }) => api.legacy !== undefined && isLaterVersion(api.version)) : [];
   const forgetEarly = state.markModules();
   undo.open();
   tree.modules = replaced(tree.modules, early);
@@ -92,7 +93,7 @@ function findLossError({ modules }: UpgradePlan, state: LedgerState): string | u
 /** FF15, RV4: a repeated entry of these two modules keeps its height, since voters ask for it. */
 function keptHeightOf(planned: PlannedModule, { fastFromHeight, step }: ModuleTree): number | undefined {
   if (isFastFinality(planned)) return fastFromHeight;
-  return step.revision > 0 && revisionOfEntry(planned) === step.revision ? step.fromHeight : undefined;
+  return isRevised(step.revision) && revisionOfEntry(planned) === step.revision ? step.fromHeight : undefined;
 }
 
 const namesOf = (modules: readonly StoredModule[]): readonly string[] => modules.map(({ api }) => api.name);

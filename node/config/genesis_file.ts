@@ -27,7 +27,7 @@ import {
 } from "../../types/members/members.ts";
 import { MODULE_ID_MAX, MODULE_VERSION_MAX, PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { FIRST_RULES, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
+import { FIRST_RULES, hasDepositsAndBurning, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { readLargeJsonFile, type Warn } from "./json_file.ts";
 import { amountBelow } from "./whole_number.ts";
@@ -337,7 +337,7 @@ export function marketsToJson({ subaccountFee, feeLevels, ...markets }: MarketPa
 function parametersToJson(parameters: ChainParameters): z.input<typeof parametersSchema> {
   const { rules, accountDeposit, assetDeposit, feeBurnPercent, ...first } = parameters;
   const json = { ...first, builderBondMin: first.builderBondMin.toString() };
-  if (rules === FIRST_RULES) return json;
+  if (!hasDepositsAndBurning(rules)) return json;
   return { ...json, rules, accountDeposit: accountDeposit.toString(), assetDeposit: assetDeposit.toString(), feeBurnPercent };
 }
 

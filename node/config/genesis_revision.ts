@@ -6,10 +6,7 @@ import { revisionOf, withRevision } from "../../crypto/planned_revision.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { revision as declaration } from "../../types/modules/revision.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
-
-/** UP17: an earlier revision keeps the defaults that its release had for founding files, so that `--revision` repeats a chain id. */
-export const hasEarlierDefaults = (revision = LATEST_REVISION): boolean => revision < 5;
+import { isRevised } from "../../types/revisions.ts";
 
 export interface RevisionTerms extends RevisionChoice {
   /** For a genesis that has no revision, if none was chosen. */
@@ -31,7 +28,7 @@ export function withChosenRevision(genesis: Genesis, { revision, fallback, inher
   if (isTaken) throw usageFailure(`--revision ${revision} needs the module id ${id} and the name "${name}"; give your application others`);
   if (revision < inherited)
     throw usageFailure(`--revision ${revision}: the old chain has revision ${inherited}, which its state passes on`);
-  if (revisionOf(genesis) > 0)
+  if (isRevised(revisionOf(genesis)))
     throw usageFailure(`--revision ${revision} contradicts the module ${name} in the genesis; remove one of them`);
   return withRevision(genesis, revision);
 }

@@ -9,7 +9,8 @@ import { VENUE_MODULE_ID } from "../../types/markets/declaration.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { baseVersionOf } from "../../types/modules/base_version.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
-import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import { hasDepositsAndBurning, LATEST_RULES } from "../../types/protocol_rules.ts";
+import { hasEarlierDefaults } from "../../types/revisions.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import {
   ASSETS_ABOUT,
@@ -28,7 +29,6 @@ import {
   strict,
   timeMs,
 } from "./genesis_file.ts";
-import { hasEarlierDefaults } from "./genesis_revision.ts";
 import { describeIssues, readLargeJsonFile, type Warn } from "./json_file.ts";
 import { type PlannableEntry, plannableOf } from "./named_modules.ts";
 import { NO_NAMES, namesOfGenesis } from "./plan_names.ts";
@@ -50,7 +50,7 @@ const templateFieldsOf = (markets: MarketsKey) => ({
   parameters: strict({ ...parameterFields, ...laterParameterFields })
     .partial()
     .transform((chosen) => ({
-      ...(chosen.rules === FIRST_RULES ? FIRST_CHAIN : DEFAULT_PARAMETERS),
+      ...(hasDepositsAndBurning(chosen.rules ?? LATEST_RULES) ? DEFAULT_PARAMETERS : FIRST_CHAIN),
       ...definedOf(chosen),
       sealingSuite: chosen.sealingSuite,
     }))

@@ -12,7 +12,7 @@ import type { BlockBuilder } from "../../engine/builder/interface.ts";
 import type { RateLimiter } from "../../p2p/rate_limiter.ts";
 import type { ParsedTransaction, ParseResult, Refusal, SignatureCheck } from "../../types/application.ts";
 import type { Height } from "../../types/ids.ts";
-import type { ProtocolRules } from "../../types/protocol_rules.ts";
+import { bindsGroups, type ProtocolRules } from "../../types/protocol_rules.ts";
 
 export interface BundleRequest {
   readonly transactions: readonly Uint8Array[];
@@ -89,7 +89,7 @@ export function createBundleIngress(options: {
         const firstNotSignedAlone = areSignedAlone.indexOf(false);
         const wrong = checks.findIndex((_, index) => !isValid(index) && !isValid(checks.length + index));
         if (wrong >= 0) resolve({ ok: false, refusal: BAD_SIGNATURE, position: wrong });
-        else if (firstNotSignedAlone >= 0 && options.rules() === 1)
+        else if (firstNotSignedAlone >= 0 && !bindsGroups(options.rules()))
           resolve({ ok: false, refusal: TOO_EARLY, position: firstNotSignedAlone });
         else resolve({ ok: true, areSignedAlone });
       });

@@ -20,6 +20,7 @@ import type { Application, ExecutableBlock } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import { isRevised } from "../../types/revisions.ts";
 import type { TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.ts";
@@ -137,7 +138,7 @@ export function requireStartable(genesis: Genesis, modules: readonly ModuleState
   }
   if (genesis.application !== "ledger") {
     // FF15, RV1: these two are rules of the engine, and run nothing.
-    const isOfEngine = (planned: PlannedModule): boolean => isFastFinality(planned) || revisionOfEntry(planned) > 0;
+    const isOfEngine = (planned: PlannedModule): boolean => isFastFinality(planned) || isRevised(revisionOfEntry(planned));
     if (genesis.plan !== undefined && !(genesis.plan.modules.length > 0 && genesis.plan.modules.every(isOfEngine)))
       throw new CommandFailure("usage", 'genesis: modules run in the application "ledger"; set "application" to it, or remove "plan"');
     if (genesis.parameters.builderBondMin === 0n) return;

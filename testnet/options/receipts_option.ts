@@ -4,6 +4,7 @@ import { CommandFailure } from "../../command/failure.ts";
 import type { OptionValues } from "../../command/options.ts";
 import { type REVISION_OPTION, revisionChoiceOf } from "../../command/revision_option.ts";
 import { isApplicationFile } from "../../node/modules/application_option.ts";
+import { isRevised } from "../../types/revisions.ts";
 import type { PlannedNetwork } from "../modules/module_testnet.ts";
 
 export const RECEIPTS_OPTIONS = {
@@ -21,7 +22,7 @@ export function receiptsOf(
       "usage",
       "--no-receipts goes without --module and --application FILE: a chain with modules always certifies results",
     );
-  if (values["no-receipts"] === true && application === "ledger" && (revisionChoiceOf(values).revision ?? 0) > 0)
+  if (values["no-receipts"] === true && application === "ledger" && isRevised(revisionChoiceOf(values).revision ?? 0))
     throw new CommandFailure("usage", "--no-receipts needs --revision 0: a ledger of a later revision always certifies results");
   if (values.receipts !== true) return values["no-receipts"] !== true && (kept?.hasReceipts ?? application === "ledger");
   if (application === "ledger") return true;

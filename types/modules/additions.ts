@@ -2,6 +2,7 @@
 
 import { COST_KEYS, type CostDeclaration } from "./costs.ts";
 import { isRecord } from "./declaration_check.ts";
+import { isFirstVersion } from "./version_numbers.ts";
 
 const RECORD_SECTIONS = ["parameters", "tables", "operations", "events", "errors"] as const;
 const SECTIONS = [...RECORD_SECTIONS, "needs"] as const;
@@ -42,7 +43,7 @@ export function findAdditionMistakes(declaration: Versioned): string[] {
   const { version, added = {} } = declaration;
   if (isRecord(added) && Object.keys(added).length === 0) return [];
   const addition: unknown = isRecord(added) ? added[version] : undefined;
-  if (version === 1 || !isRecord(addition))
+  if (isFirstVersion(version) || !isRecord(addition))
     return ["added: expected an entry for each version after the first, up to the declared one, as in { 2: { operations: [name] } }"];
   return Object.entries(addition).flatMap(([key, names]) => {
     const place = `added.${version}.${key}`;

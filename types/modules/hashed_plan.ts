@@ -1,6 +1,7 @@
 /** FF15: the part of a genesis plan that the chain id covers. */
 
 import type { UpgradePlan } from "./upgrade_plan.ts";
+import { isFirstVersion } from "./version_numbers.ts";
 
 /** The declaration hash of `fastFinality`. It is spelt out so that light clients load no module declarations. */
 const FAST_FINALITY = "fe6cfe46c02ea17e8783b317813e4056c5abcba6454862a632bc7c73fa196e91";
@@ -10,7 +11,8 @@ const FAST_FINALITY = "fe6cfe46c02ea17e8783b317813e4056c5abcba6454862a632bc7c73f
 export function hashedPlanOf(plan: UpgradePlan | undefined): UpgradePlan | undefined {
   if (plan?.name !== "fastFinality" || plan.sequence !== 0 || plan.height !== 0 || plan.modules.length !== 1) return plan;
   const isFinalityAlone = plan.modules.every(
-    ({ id, version, declaration, parameters }) => id === 24 && version === 1 && declaration === FAST_FINALITY && parameters.length === 0,
+    ({ id, version, declaration, parameters }) =>
+      id === 24 && isFirstVersion(version) && declaration === FAST_FINALITY && parameters.length === 0,
   );
   return isFinalityAlone ? undefined : plan;
 }

@@ -23,6 +23,7 @@ import { bytesEqual } from "../../../types/bytes.ts";
 import { hashesOf } from "../../../types/collections/hash_column.ts";
 import type { StateRoot } from "../../../types/ids.ts";
 import type { SignedReadinessProof } from "../../../types/members/member_request.ts";
+import { needsWholeKey, ordersLaneByLists } from "../../../types/protocol_rules.ts";
 import { entryOf } from "../../../types/sealing/envelope.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { DecryptionResult, OpenResult } from "../../../types/sealing/sealing.ts";
@@ -104,7 +105,7 @@ export function prepareInertBlock(parts: ExecutionParts, block: ApplicableBlock)
   const { application, keygen, epochs } = parts;
   const { header } = block;
   // KG8: the first block under rules 2 suspends a key that is not whole.
-  if (keygen !== undefined && (keygen.live === undefined || (!keygen.live.isWhole && header.rules !== 1))) return undefined;
+  if (keygen !== undefined && (keygen.live === undefined || (!keygen.live.isWhole && needsWholeKey(header.rules)))) return undefined;
   const hasEpochs = epochs !== undefined && !isBeforeMembers(application, header.height);
   if (hasEpochs && !epochs.isUnchangedBy(epochBlockOf(application, header, []))) return undefined;
   return prepareAfterKeygen(parts, block, []);
@@ -211,7 +212,7 @@ function laneOrderOf({ validators }: ValidatorSet, { header, transactions, lists
     assert(sealed !== undefined, "a sealed lane holds sealed transactions");
     return entryOf(hash, sealed);
   });
-  if (rules === 1 || lane.length === 0) return lane.map((_, position) => position);
+  if (!ordersLaneByLists(rules) || lane.length === 0) return lane.map((_, position) => position);
   const threshold = validators.length - listQuorumOf(validators.length) + 1;
   return orderOfExecution({ lane, lists, openings: openings.slice(0, sealedCount), threshold });
 }

@@ -9,7 +9,7 @@ import { type ParsedTransaction, type SignatureCheck, TRANSACTION_KINDS } from "
 import type { VerifyEd25519 } from "../../../types/backends.ts";
 import { decodeBundle } from "../../../types/blocks/bid.ts";
 import type { Height, TransactionHash } from "../../../types/ids.ts";
-import type { ProtocolRules } from "../../../types/protocol_rules.ts";
+import { bindsGroups, type ProtocolRules } from "../../../types/protocol_rules.ts";
 import type { OpenResult } from "../../../types/sealing/sealing.ts";
 import type { ParseTransaction } from "../blocks/bodies.ts";
 
@@ -63,7 +63,7 @@ function readGroup(group: readonly Uint8Array[], tools: Reading): OpenedGroup {
 
 function areSigned(checks: readonly SignatureCheck[], { verifyEd25519, rules, last }: Reading): boolean {
   const isValid = ({ publicKey, message, signature }: SignatureCheck): boolean => verifyEd25519(publicKey, message, signature);
-  if (rules === 1) return checks.every(isValid);
+  if (!bindsGroups(rules)) return checks.every(isValid);
   const inGroup = groupChecksOf(checks);
   return checks.every((alone, index) => {
     const isValidAsLast = (): boolean => isValid(last.wasSignedAlone ? alone : (inGroup[index] as SignatureCheck));

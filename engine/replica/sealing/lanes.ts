@@ -12,6 +12,7 @@ import { hashToBytes } from "../../../types/codec.ts";
 import { LANE_SEALED_MAX } from "../../../types/fees/work.ts";
 import type { BlockHash, Height, TransactionHash } from "../../../types/ids.ts";
 import { BLOCK_SEALED_MAX, LISTED_BLOCKS_MAX, SEALED_EXPIRY_HEIGHTS_MAX, SEALED_LANE_BYTES_MAX } from "../../../types/limits.ts";
+import { ordersLaneByLists } from "../../../types/protocol_rules.ts";
 import type { Changes } from "../../../types/revisions.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import { type FirstListed, leftoversOf, orderSealedLane, type SealedLaneOrder } from "../../sealing/lane.ts";
@@ -149,7 +150,7 @@ export function createLanes(options: {
         isOrdered: (id) => isOrdered(parentHash, id),
         firstListed: nodes.get(parentHash)?.leftovers ?? NOTHING_LISTED,
         capacity: changes?.pricedWork === true ? PRICED_CAPACITY : CAPACITY,
-        lot: rules === 1 ? undefined : hashToBytes(listsRootOf(lists)),
+        lot: ordersLaneByLists(rules) ? hashToBytes(listsRootOf(lists)) : undefined,
       });
     },
     execute,

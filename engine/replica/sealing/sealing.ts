@@ -15,6 +15,7 @@ import { fromHex } from "../../../types/bytes.ts";
 import type { Sequence } from "../../../types/collections/sequence.ts";
 import { type BlockHash, type Height, type TransactionHash, type ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
 import { UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
+import { needsWholeKey } from "../../../types/protocol_rules.ts";
 import type { Changes } from "../../../types/revisions.ts";
 import { entryOf, isSameEntry, type ListEntry } from "../../../types/sealing/envelope.ts";
 import { type InclusionList, listSigningBytes } from "../../../types/sealing/inclusion_list.ts";
@@ -206,7 +207,7 @@ export function isLanePaused(sealing: Sealing | undefined, executedHeight: Heigh
 /** SL1: the key id that a header must name. A key that may lack a share opens only what was sealed to it before rules 2. */
 export function keyIdFor(sealing: Sealing | undefined, { executedHeight, rules }: Pick<BlockHeader, "executedHeight" | "rules">): KeyId {
   if (isLanePaused(sealing, executedHeight)) return NO_KEY;
-  return rules === 1 || sealing?.keygen.live?.isWhole === true ? keyIdAt(sealing, executedHeight) : NO_KEY;
+  return !needsWholeKey(rules) || sealing?.keygen.live?.isWhole === true ? keyIdAt(sealing, executedHeight) : NO_KEY;
 }
 
 export const NO_KEY = ZERO_HASH as string as KeyId;

@@ -24,6 +24,7 @@ import { assert } from "../../../types/assert.ts";
 import { compareBytes, toHex } from "../../../types/bytes.ts";
 import { Height, TimestampMs, type ValidatorIndex } from "../../../types/ids.ts";
 import { type Pieces, runAll } from "../../../types/pieces.ts";
+import { hasLateComplaints, needsWholeKey } from "../../../types/protocol_rules.ts";
 import {
   complaintsOf,
   type KeyComplaint,
@@ -175,7 +176,7 @@ class ChainKeygen implements Keygen {
     copy.#state = this.#state;
     const results: KeygenResult[] = [];
     for (const given of messages) {
-      const signed = rules === 1 ? withoutReveal(given) : given;
+      const signed = hasLateComplaints(rules) ? given : withoutReveal(given);
       const result = results.length >= KEYGEN_BLOCK_MESSAGES_MAX ? "overLimit" : copy.check(signed);
       results.push(result === "counted" ? copy.#take(signed, timeMs) : result);
       if (result === "counted") yield pointsOf(signed.message.body, this.#session.options.threshold);
@@ -322,7 +323,7 @@ class ChainKeygen implements Keygen {
         return;
       }
       case "live":
-        if (rules !== 1 && !state.isWhole) this.#lookAgain(state, timeMs);
+        if (needsWholeKey(rules) && !state.isWhole) this.#lookAgain(state, timeMs);
         return;
     }
   }
@@ -331,7 +332,7 @@ class ChainKeygen implements Keygen {
   #closeResponses(block: EndOfBlock): void {
     const state = this.#state;
     const { validatorKeys, dealsNeeded } = this.#session;
-    const silent = block.rules === 1 ? [] : indicesOf(validatorKeys.length, (index) => !state.answered.includes(index));
+    const silent = hasLateComplaints(block.rules) ? indicesOf(validatorKeys.length, (index) => !state.answered.includes(index)) : [];
     if (silent.length === 0 || uncaughtDeals(state).length < dealsNeeded) this.#settle(block, dealsNeeded);
     else this.#state = { ...state, phase: "revealing", windowFromMs: block.timeMs, silent };
   }
@@ -350,7 +351,7 @@ class ChainKeygen implements Keygen {
       assert(round <= state.barred.length + 1, "each lost round bars a dealer, and one at most looks at an old key again");
       return;
     }
-    this.#state = { ...state, ...rest, phase: "live", deals, activationHeight: Height.next(height), isWhole: rules !== 1 };
+    this.#state = { ...state, ...rest, phase: "live", deals, activationHeight: Height.next(height), isWhole: needsWholeKey(rules) };
   }
 
   /** Reopens the answering phase for an old key (KG8). The round number is new, so earlier responses do not count. */

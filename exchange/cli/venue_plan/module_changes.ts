@@ -10,6 +10,7 @@ import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import { isRecord } from "../../../types/modules/declaration_check.ts";
 import { fastFinality } from "../../../types/modules/fast_finality.ts";
 import { revision } from "../../../types/modules/revision.ts";
+import { isActiveVersion } from "../../../types/modules/version_numbers.ts";
 import * as changes from "../../command/sdk/venue_changes.ts";
 import type { Venue, VenueModule } from "../../venue_file/venue.ts";
 
@@ -56,11 +57,13 @@ async function compareModule(
   const waiting = (why: string): ModuleChanges => ({
     module: given,
     whyFilesWait: why,
-    differences: [{ sign: version === 0 ? "+" : "~", key, text: `the module ${api.name}`, remedy: changes.later(why) }],
+    differences: [{ sign: isActiveVersion(version) ? "~" : "+", key, text: `the module ${api.name}`, remedy: changes.later(why) }],
   });
   const next = plannedVersionOf(api, version);
   const kept = withAllVersions(modules).find((each) => each.api.id === api.id && each.api.version === next)?.api ?? api;
-  const lacking = kept.needs.find((needed) => changes.versionOf(chain, needed) === 0 && !entries.some(({ name }) => name === needed.name));
+  const lacking = kept.needs.find(
+    (needed) => !isActiveVersion(changes.versionOf(chain, needed)) && !entries.some(({ name }) => name === needed.name),
+  );
   if (lacking !== undefined) return waiting(`it needs ${lacking.name}`);
   const parameters = parametersOf(given, known, venue);
   let module = given;
@@ -78,7 +81,7 @@ async function compareModule(
   const context = { venue, module: compared, planForm: known.planForm, chain, version, parameters };
   const comparison = (await (await known.changes?.())?.compare(context)) ?? changes.compareParameters(context);
   const { differences, planned, programs } = comparison;
-  const whyFilesWait = version === 0 ? `the plan must activate ${api.name} first` : comparison.whyFilesWait;
+  const whyFilesWait = isActiveVersion(version) ? comparison.whyFilesWait : `the plan must activate ${api.name} first`;
   const note = bytes.subarray(length).some((byte) => byte !== 0)
     ? `"${key}" has parameters that version ${next} of ${api.name} lacks, so they are not compared. See: sealstone upgrade plan --latest`
     : undefined;
@@ -97,7 +100,7 @@ function versionChangeOf(
   { name, maturity }: ModuleApi,
   { key, version, next, known }: Readonly<Record<"version" | "next", number>> & { readonly key: string; readonly known: ComparingModule },
 ): readonly changes.Difference[] {
-  if (version > 0) return changes.changedOf(key, { version: [`${version}`, `${next}`] }, changes.BY_PLAN);
+  if (isActiveVersion(version)) return changes.changedOf(key, { version: [`${version}`, `${next}`] }, changes.BY_PLAN);
   const caution = maturity === "experimental" ? "Do not put money behind an experimental module." : known.planForm?.note;
   return [
     { sign: "+", key, text: `the module ${name}${maturity === undefined ? "" : ` (${maturity})`}`, remedy: changes.BY_PLAN, caution },

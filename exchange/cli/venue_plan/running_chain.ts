@@ -8,6 +8,7 @@ import { warn } from "../../../command/sdk/outcome.ts";
 import { formatUnits, InputError } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { revision } from "../../../types/modules/revision.ts";
+import { isActiveVersion } from "../../../types/modules/version_numbers.ts";
 import { marketRpcOf } from "../../command/sdk/catalog.ts";
 import { type RunningChain, versionOf } from "../../command/sdk/venue_changes.ts";
 import { contractsOf, feedsOf } from "../../modules/oracles/commands/venue_changes.ts";
@@ -29,7 +30,7 @@ export async function readChain({ node }: NodeChoice): Promise<GovernedChain> {
   const list = await fetchModules(choice);
   const client = clientOf(choice);
   // First, so that an announcement that runs meanwhile is seen as waiting or as done, and never as missing.
-  const keys = versionOf({ list }, venueApi) === 0 ? undefined : await readState(client);
+  const keys = isActiveVersion(versionOf({ list }, venueApi)) ? await readState(client) : undefined;
   const rpc = marketRpcOf(choice);
   const [genesis, catalog, names] = await Promise.all([rpc.genesis(), rpc.catalog(), fetchPlanNames(choice, list)]);
   const announced = keys?.announcements ?? [];

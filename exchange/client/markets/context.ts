@@ -9,6 +9,7 @@ import { InputError } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_CODE_DESCRIPTIONS, MARKET_CODES, type MarketCodeName } from "../../../types/markets/codes.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { hasQuoteNumbersByMarket } from "../../../types/markets/versions.ts";
 import { type Catalog, findMarket, isSettled, type MarketInfo } from "../catalog.ts";
 import { fitsGenesis } from "../genesis_catalog.ts";
 import type { SubaccountAnswer } from "../market_answers.ts";
@@ -234,7 +235,7 @@ export class MarketsContext {
   /** X75: the number with which `cancelAll` refuses this client's quotes that are on their way. Undefined: it has not quoted, or the
    *  chain has version 1. */
   cancelNumber(): number | undefined {
-    return this.#quoteNumber > 0 && this.#version > 1 ? ++this.#quoteNumber : undefined;
+    return this.#quoteNumber > 0 && hasQuoteNumbersByMarket(this.#version) ? ++this.#quoteNumber : undefined;
   }
 
   own({ subaccount = 0 }: OfSubaccount): SubaccountId {
@@ -264,8 +265,9 @@ export function listedLate({ symbol }: MarketInfo): ClientError {
   return new ClientError(advice, { type: "notSent", reason: "behind", advice });
 }
 
-export function requireVersion2({ version = 1 }: Catalog, what: string): void {
-  if (version < 2) throw inputError(`${what} need version 2 of the markets, which an upgrade plan activates. This chain has version 1.`);
+export function requireRule({ version = 1 }: Catalog, hasRule: (version: number) => boolean, what: string): void {
+  if (!hasRule(version))
+    throw inputError(`${what} need version 2 of the markets, which an upgrade plan activates. This chain has version 1.`);
 }
 
 export { orUndefined };

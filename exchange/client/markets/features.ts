@@ -1,6 +1,7 @@
 /** Which of the trading features of revision 1 a chain has. */
 
 import { inputError } from "../../../client/modules/errors.ts";
+import { followsRevisions } from "../../../types/markets/versions.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import type { MarketsContext } from "./context.ts";
 
@@ -17,7 +18,7 @@ export interface TradingFeatures {
 
 export async function featuresOf(context: MarketsContext): Promise<TradingFeatures> {
   const [{ revision = 0 }, { version = 1 }] = await Promise.all([context.client.read((rpc) => rpc.status()), context.readCatalog()]);
-  const changes = changesOf(version > 1 ? Math.min(revision, LATEST_REVISION) : 0);
+  const changes = changesOf(followsRevisions(version) ? Math.min(revision, LATEST_REVISION) : 0);
   return {
     restingTriggers: changes.restingTriggers,
     timer: changes.cancelAfterTime,

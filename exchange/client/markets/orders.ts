@@ -17,6 +17,7 @@ import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import { HUB } from "../../../types/markets/root_limits.ts";
 import type { Side, SubaccountId } from "../../../types/markets/terms.ts";
+import { hasOrderLimits } from "../../../types/markets/versions.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { ALL_MARKETS, isCancellableId, ORDER_ID_MAX } from "../../types/markets/markets.ts";
 import { findTradedAsset, formatGrains, formatPrice, formatSize, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
@@ -32,7 +33,7 @@ import {
   type MarketName,
   type MarketsContext,
   type OfSubaccount,
-  requireVersion2,
+  requireRule,
   SEND_KEYS,
   wholeNumberOf,
 } from "./context.ts";
@@ -310,7 +311,7 @@ export async function limitOrders(context: MarketsContext, request: Movement): P
   checkKeys(request, ["amount", "asset", "subaccount", ...SEND_KEYS], 'limitOrders({ amount: "50000", asset: "USD" })');
   const { amount, asset: name, subaccount, ...how } = request;
   const catalog = await context.readCatalog();
-  requireVersion2(catalog, "Limits on an order's value");
+  requireRule(catalog, hasOrderLimits, "Limits on an order's value");
   const asset = asInput(() => findTradedAsset(catalog, name));
   if (asset.unit === 0) throw inputError(`No market is quoted in ${asset.symbol}. Give the limit in a quote asset.`);
   const grains = isZero(decimalOf(amount, "amount")) ? 0 : asInput(() => parseGrains(asset, amount));

@@ -8,10 +8,11 @@ import { registerAsset } from "../../../client/operations.ts";
 import { isSymbol, SYMBOL_RULE, symbols } from "../../../types/assets/symbols.ts";
 import type { Admission, MarketParameters } from "../../../types/markets/parameters.ts";
 import { MARKET_STATES, type MarketState } from "../../../types/markets/terms.ts";
+import { hasAuctions } from "../../../types/markets/versions.ts";
 import { planListings, quoteAdmissionOf } from "../../types/markets/listing.ts";
 import { type Catalog, findMarket } from "../catalog.ts";
 import { admitAsset, openMarket, setMarketState } from "../market_operations.ts";
-import { decimalOf, type MarketName, type MarketsContext, requireVersion2, SEND_KEYS, wholeNumberOf } from "./context.ts";
+import { decimalOf, type MarketName, type MarketsContext, requireRule, SEND_KEYS, wholeNumberOf } from "./context.ts";
 import { type MarketView, marketViewOf } from "./views.ts";
 
 /** X71. Both need version 2 of the markets. A change without them ends a market's auctions, with a last one. */
@@ -162,7 +163,7 @@ export function auctionsOf(
   catalog: Catalog,
 ): { readonly batchMs?: number; readonly auctionAtMs?: number } {
   if (batchMs === undefined && auctionAtMs === undefined) return {};
-  requireVersion2(catalog, "Auctions");
+  requireRule(catalog, hasAuctions, "Auctions");
   return { batchMs: wholeNumberOf(batchMs ?? 0, "batchMs", 2 ** 32), auctionAtMs: wholeNumberOf(auctionAtMs ?? 0, "auctionAtMs", 2 ** 52) };
 }
 

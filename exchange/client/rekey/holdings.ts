@@ -8,6 +8,7 @@ import { moduleVersion } from "../../../client/modules/versions.ts";
 import { hasPresentKeys, publicKeyOf, viewSignersOf } from "../../../client/rekey/present_key.ts";
 import type { Signer } from "../../../client/signer.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { isActiveVersion, isFirstVersion } from "../../../types/modules/version_numbers.ts";
 import { hidden } from "../../modules/hidden/api.ts";
 import { rollups } from "../../modules/rollups/api.ts";
 import { validity, validityV1 } from "../../modules/validity/api.ts";
@@ -64,7 +65,7 @@ const refusal = (why: string, advice: string): ClientError =>
   new ClientError(`${why} ${advice}`, { type: "notSent", reason: "oldKeyNeeded", advice });
 
 async function hiddenAccountsOf(client: Client, owner: AccountId, options: ReadOptions): Promise<readonly PrivateAccount[]> {
-  if ((await moduleVersion(client, hidden, options)) === 0) return [];
+  if (!isActiveVersion(await moduleVersion(client, hidden, options))) return [];
   const raw = client.use(hidden).hidden;
   const found: PrivateAccount[] = [];
   for (let page = 0; page < PAGES_MAX; page++) {
@@ -80,8 +81,8 @@ async function hiddenAccountsOf(client: Client, owner: AccountId, options: ReadO
 
 async function transferAccountsOf(client: Client, owner: AccountId, options: ReadOptions): Promise<readonly PrivateAccount[]> {
   const version = await moduleVersion(client, validity, options);
-  if (version === 0) return [];
-  const raw = version === 1 ? client.use(validityV1).validity : client.use(validity).validity;
+  if (!isActiveVersion(version)) return [];
+  const raw = isFirstVersion(version) ? client.use(validityV1).validity : client.use(validity).validity;
   const found: PrivateAccount[] = [];
   for (const { rollup } of orThrow(await raw.status({}, options), READ).value?.rollups ?? []) {
     const { value } = orThrow(await raw.owners.get({ rollup, owner }, options), READ);
@@ -92,7 +93,7 @@ async function transferAccountsOf(client: Client, owner: AccountId, options: Rea
 
 /** `used` has the rollups of the account's inbox entries, the newest first. If the node has no events, any rollup may have been used. */
 async function rollupsOf(client: Client, sender: AccountId, options: ReadOptions) {
-  if ((await moduleVersion(client, rollups, options)) === 0) return { used: [], oldest: [] };
+  if (!isActiveVersion(await moduleVersion(client, rollups, options))) return { used: [], oldest: [] };
   const raw = client.use(rollups).rollups;
   const count = orThrow(await raw.status({}, options), READ).value?.rollups ?? 0;
   const oldest = Array.from({ length: Math.min(count, ROLLUPS_MAX) }, (_, at) => at + 1);

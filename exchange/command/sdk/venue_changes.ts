@@ -9,6 +9,7 @@ import { toHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
+import { isActiveVersion, isLaterVersion } from "../../../types/modules/version_numbers.ts";
 import type { ModulesResponse } from "../../../types/rpc/module_routes.ts";
 import type { Catalog } from "../../client/catalog.ts";
 import type { Announced } from "../../types/venue/announcement.ts";
@@ -91,7 +92,7 @@ export const versionOf = ({ list }: Pick<RunningChain, "list">, { id }: Pick<Mod
 
 /** For an operation that a module has from its second version on. */
 export const fromVersion2 = (chain: RunningChain, api: ModuleApi, remedy: Remedy): Remedy =>
-  versionOf(chain, api) >= 2 ? remedy : later(`it needs version 2 of ${api.name}: sealstone upgrade plan --latest`);
+  isLaterVersion(versionOf(chain, api)) ? remedy : later(`it needs version 2 of ${api.name}: sealstone upgrade plan --latest`);
 
 /** Those of the plan that activated the module. Undefined if no plan has. */
 export function presentParametersOf({ list }: Pick<RunningChain, "list">, api: ModuleApi): Values | undefined {
@@ -136,7 +137,7 @@ export function compareParameters(context: ComparisonContext, choice: ParameterC
   const { api } = module;
   const { present = presentParametersOf(chain, api), keys = {}, ignored = [] } = choice;
   const wanted = api.parameters.decode(module.planned.parameters, 0);
-  if (version === 0 || present === undefined || wanted === undefined)
+  if (!isActiveVersion(version) || present === undefined || wanted === undefined)
     return { differences: [], planned: version === api.version ? undefined : parameters };
   const readable = readableFieldsOf(api, context.planForm);
   const prefix = module.key ?? `modules.${api.name}`;

@@ -5,6 +5,7 @@ import { hasWarning } from "../../../client/exposure.ts";
 import { ClientError, show } from "../../../client/modules/errors.ts";
 import type { Receipt } from "../../../client/modules/interface.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
+import { isActiveVersion } from "../../../types/modules/version_numbers.ts";
 import { cancelAfter, cancelAllOrders as cancelAllOperation } from "../../client/market_operations.ts";
 import { URGENT } from "../../client/markets/cancel.ts";
 import { cancelAllTriggersOf, cancelTriggerOf } from "../../modules/margin/client/planner.ts";
@@ -164,7 +165,7 @@ async function sendMassCancel(
 ): Promise<number | undefined> {
   const scope = { subaccount: account.number, market: wanted.market?.market ?? ALL_MARKETS };
   const marginVersion = triggerFilterIn(wanted.params) === true ? await connection.margin.version(URGENT) : undefined;
-  if (marginVersion === 0) return undefined;
+  if (marginVersion !== undefined && !isActiveVersion(marginVersion)) return undefined;
   const operation = marginVersion === undefined ? cancelAllOperation(scope) : cancelAllTriggersOf(scope, { marginVersion });
   return (await sendCancel(connection, [operation]).catch(unlessNothingOpen))?.height;
 }

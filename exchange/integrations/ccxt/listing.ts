@@ -4,6 +4,7 @@ import { nodeLacks } from "../../../client/http.ts";
 import { orThrow } from "../../../client/modules/errors.ts";
 import { type Catalog, isSettled, type MarketInfo } from "../../client/catalog.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
+import { hasContractStates } from "../../modules/margin/versions.ts";
 
 /** `lot` and `sizeDecimals` are those of the old market. */
 type TickChange = Readonly<Record<"successor" | "lot" | "sizeDecimals", number>>;
@@ -71,7 +72,7 @@ export class Listing {
 
   async #readChanges(perpetuals: readonly MarketInfo[]): Promise<void> {
     const { client, module } = this.#margin;
-    if (perpetuals.length === 0 || (await this.#margin.version()) < 2) return;
+    if (perpetuals.length === 0 || !hasContractStates(await this.#margin.version())) return;
     // A node writes a block's events after its state has changed.
     const { executedHeight: minHeight } = await client.read((rpc) => rpc.status());
     for (const each of perpetuals) {

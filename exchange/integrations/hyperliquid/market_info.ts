@@ -8,6 +8,7 @@ import { AGES_MS, type Context } from "./context.ts";
 import { type Listed, SPOT_ASSET_FIRST } from "./listing.ts";
 import { averageOf, decimalOf, moneyOf, paddedPrice, priceOf, ratioOf, sizeOf } from "./numbers.ts";
 import { Refused } from "./requests.ts";
+import { padsMarkPrice } from "./versions.ts";
 
 export const BOOK_DEPTH = 20;
 const FUNDING_ROWS_MAX = 500;
@@ -70,7 +71,7 @@ export async function assetContexts({ chain, version }: Context, markets: readon
     const midPx = doubleMid === 0 ? null : averageOf(market, { ticks: doubleMid, count: 2 });
     const price = market.isContract ? priceOf(market, known) : (midPx ?? "0.0");
     // HG18: Hummingbot takes its tick from these decimals.
-    const markPx = version === 2 ? paddedPrice(market, price) : price;
+    const markPx = padsMarkPrice(version) ? paddedPrice(market, price) : price;
     const dayNtlVlm = moneyOf(market.quote, value * BigInt(market.tickValue));
     const common = { prevDayPx: priceOf(market, open ?? last ?? known), dayNtlVlm, markPx, midPx, dayBaseVlm: sizeOf(market, volume) };
     if (!market.isContract) {

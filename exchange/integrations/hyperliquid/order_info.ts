@@ -9,6 +9,7 @@ import { AGES_MS, type Context, orLate } from "./context.ts";
 import { FILLS_SHOWN_MAX, isForced, readFillsOf, tradeIdOf } from "./fills.ts";
 import { findOrder, latestReplaced, replacedWithOid } from "./order_versions.ts";
 import { type ShownOrder, type StatusView, shownOf, statusViewsOf } from "./order_views.ts";
+import { listsOpenings } from "./versions.ts";
 
 /** An open order or a waiting trigger that the gateway has not placed. */
 interface ForeignOrder extends OrderName {
@@ -50,7 +51,7 @@ export async function historicalOrders(context: Context): Promise<readonly Statu
   const own = [...store.latestOrders(ORDERS_SHOWN_MAX).flatMap(shownOf), ...latestReplaced(store, ORDERS_SHOWN_MAX)];
   // HG20: a client that knows only Hyperliquid's statuses would refuse the whole list.
   const all = [...own.filter(({ state }) => state !== "unknown"), ...open, ...foreign.map(shownOfFound), ...forced];
-  const openings = context.version === 2 ? all.filter(({ state }) => state === "filled").map(openingOf) : [];
+  const openings = listsOpenings(context.version) ? all.filter(({ state }) => state === "filled").map(openingOf) : [];
   return (await viewsOf(context, [...all, ...openings])).slice(0, ORDERS_SHOWN_MAX);
 }
 

@@ -6,6 +6,7 @@ import type { Listed, Listing } from "./listing.ts";
 import { priceOf, sizeOf } from "./numbers.ts";
 import type { ApiVersion } from "./requests.ts";
 import type { Data } from "./store.ts";
+import { omitsUnsetFields } from "./versions.ts";
 
 /** An order of the gateway, of another program, or of the chain. */
 export interface ShownOrder extends Pick<Order<unknown>, "id" | "clientId" | "state" | "why" | "filledLots" | "createdMs" | "updatedMs"> {
@@ -59,7 +60,7 @@ export type StatusView = ReturnType<typeof statusViewsOf>[number];
 
 /** The form of an order in `openOrders` and `orderUpdates`. Under `/v2` it has no field that is unset (HG18). */
 export function shortViewOf(order: StatusView["order"], version: ApiVersion): object {
-  if (version === 1) return order;
+  if (!omitsUnsetFields(version)) return order;
   const { cloid, reduceOnly, ...rest } = order;
   return { ...rest, ...(cloid !== null && { cloid }), ...(reduceOnly && { reduceOnly }) };
 }

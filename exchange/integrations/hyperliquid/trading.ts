@@ -1,7 +1,7 @@
 /** The actions that place, change and cancel orders. Each gives one status for each entry, after the block's matching (HG8). */
 
 import { ClientError } from "../../../client/modules/errors.ts";
-import { hasTriggerOptions } from "../../modules/margin/client/earlier_chains.ts";
+import { hasTriggerOptions } from "../../modules/margin/versions.ts";
 import { HISTORY_GAP, isLive, type Order, type Refusal, termsOf } from "../orders/order.ts";
 import type { Submitted } from "../orders/orders.ts";
 import { isLostByReversal, REVERSAL_ADVICE } from "../orders/reversals.ts";
@@ -17,6 +17,7 @@ import { termsOfWire } from "./order_terms.ts";
 import { findOrder, keepLateOid } from "./order_versions.ts";
 import { Refused } from "./requests.ts";
 import type { Data } from "./store.ts";
+import { hasOidPerChange } from "./versions.ts";
 
 export type Status = string | { readonly error: string } | { readonly resting: object } | { readonly filled: object };
 
@@ -121,7 +122,7 @@ export async function modify(run: Run, changes: ActionOf<"batchModify">["modifie
       // The client's size is what shall be open, and the layer's includes what has traded.
       const before = { filledLots: order.filledLots, filledValue: order.filledValue };
       const asked = askedOf(run, wire, { ...terms, size: terms.size + order.filledLots });
-      const data = run.version === 2 ? { oid: run.store.nextId() } : order.data;
+      const data = hasOidPerChange(run.version) ? { oid: run.store.nextId() } : order.data;
       return statusOf(run, market, run.manager.orders.replace(order, { ...asked, data }), before);
     }),
   );

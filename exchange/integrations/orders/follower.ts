@@ -5,9 +5,10 @@ import { isOfNode, type RpcFailure } from "../../../client/http.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { MARKET_EVENTS } from "../../client/events.ts";
 import type { MarketChange } from "../../client/market_answers.ts";
+import { hasTriggerEvents, TRIGGER_EVENTS_VERSION } from "../../modules/margin/versions.ts";
 import type { TriggerChange } from "../../types/markets/trigger_change.ts";
 import type { Orders } from "./orders.ts";
-import { PolledTriggers, TRIGGER_EVENTS_VERSION } from "./polled_triggers.ts";
+import { PolledTriggers } from "./polled_triggers.ts";
 import { type Comparison, readComparisons } from "./reconcile.ts";
 import { type Gone, type ReductionEnd, reductionEndOf } from "./reductions.ts";
 import { INDEX_PAUSE_MS, readUntilAnswered } from "./retry.ts";
@@ -65,11 +66,11 @@ export class Follower<Data> {
     const { counters } = store;
     this.height = orders.isRebuilding ? 0 : counters.height;
     this.#eventsHeight = counters.height;
-    if (marginVersion >= TRIGGER_EVENTS_VERSION && orders.triggers.size === 0) counters.hasTriggerEvents = true;
+    if (hasTriggerEvents(marginVersion) && orders.triggers.size === 0) counters.hasTriggerEvents = true;
     if (!counters.hasTriggerEvents)
       this.polled = new PolledTriggers({ ...this.#options, eventsHeight: () => this.#eventsHeight }, marginVersion);
     const upgrade = new AbortController();
-    if (this.polled === undefined || marginVersion >= TRIGGER_EVENTS_VERSION) upgrade.abort();
+    if (this.polled === undefined || hasTriggerEvents(marginVersion)) upgrade.abort();
     else this.polled.pollUntilUpgrade().then(() => upgrade.abort(), fail);
     for (let isFirst = true; !signal.aborted; isFirst = false) {
       this.#hasTriggerEvents = upgrade.signal.aborted;
@@ -139,7 +140,7 @@ export class Follower<Data> {
   async #readState(): Promise<Comparison[] | undefined> {
     const { venue, orders } = this.#options;
     const { version, height } = await venue.marginVersion();
-    if (this.#hasTriggerEvents && version < TRIGGER_EVENTS_VERSION) return undefined;
+    if (this.#hasTriggerEvents && !hasTriggerEvents(version)) return undefined;
     return readComparisons(venue, orders, Math.max(this.#eventsHeight, height));
   }
 

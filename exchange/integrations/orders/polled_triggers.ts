@@ -1,6 +1,7 @@
 /** Follows a gateway's triggers before version 3 of margin, where they have no events on the order link (OM15). Experimental. */
 
 import { pause } from "../../../client/events.ts";
+import { hasTriggerEvents } from "../../modules/margin/versions.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
 import { originOfOrderId } from "../../types/markets/history_routes.ts";
 import { type Order, openLotsOf, subaccountOf } from "./order.ts";
@@ -22,7 +23,6 @@ interface PollingOptions<Data> {
 
 type BySubaccount<Data> = ReadonlyMap<number, readonly Order<Data>[]>;
 
-export const TRIGGER_EVENTS_VERSION = 3;
 const POLL_MS = 1_000;
 const POLLS_PER_VERSION_READ = 5;
 
@@ -43,7 +43,7 @@ export class PolledTriggers<Data> {
   /** Resolves once the chain has events of triggers. Throws once `signal` has aborted. */
   async pollUntilUpgrade(): Promise<void> {
     const { venue, signal } = this.#options;
-    for (let polls = 1; this.marginVersion < TRIGGER_EVENTS_VERSION; polls++) {
+    for (let polls = 1; !hasTriggerEvents(this.marginVersion); polls++) {
       await this.read(0, { readsWaiting: true });
       await pause(POLL_MS, signal);
       if (polls % POLLS_PER_VERSION_READ !== 0) continue;

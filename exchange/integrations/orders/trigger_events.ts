@@ -9,7 +9,8 @@ import { PAGE_COUNT_MAX } from "../../../types/rpc/module_routes.ts";
 import type { Fill, OrderStatus } from "../../client/market_answers.ts";
 import { readMarkets } from "../../client/terms.ts";
 import type { MarginContext } from "../../modules/margin/client/context.ts";
-import { canAmendTriggers, FOR_AMENDING } from "../../modules/margin/client/earlier_chains.ts";
+import { FOR_AMENDING } from "../../modules/margin/client/earlier_chains.ts";
+import { canAmendTriggers, lacksTriggerOptions } from "../../modules/margin/versions.ts";
 import type { EndedTrigger } from "../../modules/margin/wire/history_routes.ts";
 import { placedTermsOf } from "../../modules/margin/wire/trigger_events.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../types/markets/history_routes.ts";
@@ -84,7 +85,7 @@ export async function findUpdate(
 }
 
 async function findOptions(context: MarginContext, account: SubaccountId, sequence: number) {
-  if ((await context.version()) === 1) return undefined;
+  if (lacksTriggerOptions(await context.version())) return undefined;
   for await (const { fields } of eventsOf(context.module.events.triggerOptionsSet, account)) {
     if (fields.sequence <= sequence) return fields.sequence === sequence ? fields : undefined;
   }

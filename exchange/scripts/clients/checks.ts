@@ -2,6 +2,7 @@
 
 import { Buffer } from "node:buffer";
 import { SEND_DEADLINE_MS } from "../../../client/sender.ts";
+import { canAmendTriggers } from "../../modules/margin/versions.ts";
 import { type Bot, type Call, describeTold, type Look } from "./bot.ts";
 import { type AccountRecord, describeOpen, filledBy, type OrderRecord } from "./chain_record.ts";
 import { isTrigger, numberOfPrice, type Order, type Terms } from "./front_end.ts";
@@ -266,7 +267,8 @@ function* checkCover(bot: Bot, order: Order): Generator<Finding> {
     if (height > world.chain.height || hasClosed || cancels.some((call) => overlaps(call, height))) continue;
     const amendments = callsOf(bot, "amend", order).filter((call) => overlaps(call, height));
     const racing = [...amendments, ...callsOf(bot, "amend", entry).filter((call) => overlaps(call, height))];
-    if (world.plan.marginVersion < 3 && entry !== order && racing.some((call) => !knewEntry(bot, call, entry, before))) continue;
+    if (!canAmendTriggers(world.plan.marginVersion) && entry !== order && racing.some((call) => !knewEntry(bot, call, entry, before)))
+      continue;
     // A gateway cancels an exit itself once its sibling has filled as much since its last amendment (OM12).
     const amended = callsOf(bot, "amend", order).findLast((call) => call.told?.type === "done" && call.told.height < height);
     const since = open.has(height) || bot.options.frontEnd.isGateway !== true ? before : (amended?.start.height ?? 0);

@@ -2,6 +2,7 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import { isModuleAccountId } from "../../../types/modules/table_layout.ts";
+import { isActiveVersion } from "../../../types/modules/version_numbers.ts";
 import * as changes from "../../command/sdk/venue_changes.ts";
 import { announcementOf } from "../../types/venue/announcement.ts";
 import { venue as venueApi } from "../../types/venue/venue.ts";
@@ -36,7 +37,7 @@ export const compare: changes.Compare = async (context) => {
   const remedy = changes.fixed("an asset keeps its symbol; list it in the file");
   const own = changes.compareParameters(context, { ignored: ["assets"] });
   // Only the first plan names assets, and only those that exist.
-  const assets = version === 0 ? venue.assets.filter(presentOf).map(({ asset, symbol }) => ({ asset, symbol })) : [];
+  const assets = isActiveVersion(version) ? [] : venue.assets.filter(presentOf).map(({ asset, symbol }) => ({ asset, symbol }));
   return {
     differences: [
       ...differences,

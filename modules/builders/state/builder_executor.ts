@@ -17,6 +17,7 @@ import type { ChainParameters } from "../../../types/genesis.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
 import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
+import { closesAccounts } from "../../../types/protocol_rules.ts";
 import { OPERATION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { BUILDER_CODES } from "../codes.ts";
@@ -96,7 +97,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
   /** L19, L20: pays the proposer and counts a failed bundle, before any transaction runs. Returns the key of the account that receives
    *  the fees of bundle and unencrypted part if it is open. */
   beginBuilt(built: BuiltBlock, { rules, epoch }: ExecutableBlock): Uint32Array {
-    this.#mayLackPayee = rules > 1 || epoch !== undefined;
+    this.#mayLackPayee = closesAccounts(rules) || epoch !== undefined;
     const builders = this.#builders;
     const slot = builders.find(idWords(built.builder));
     assert(slot !== 0, "L19: who built a block is registered until all its blocks are executed");

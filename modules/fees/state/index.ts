@@ -5,6 +5,7 @@ import { PRICING_CALLBACKS, type PricingCallbacks } from "../../../ledger/fees/t
 import { implement } from "../../../ledger/modules/interface.ts";
 import { FEE_DIMENSIONS, type FeeDimension, LOWEST_BLOCKS, nextExcess, perDimension, priceAt, stepOf } from "../../../types/fees/prices.ts";
 import { parseWeightList, WEIGHT_MAX } from "../../../types/fees/weight_list.ts";
+import { isActiveVersion } from "../../../types/modules/version_numbers.ts";
 import { fees } from "../api.ts";
 
 const NO_EARLIER_FLOOR = 2 ** 32 - 1;
@@ -65,8 +66,8 @@ export const state = implement(fees, ({ tables, parameters, block }) => {
         const steps = target === 0 ? FIRST_ROW.steps : Uint8Array.of(...row.steps.subarray(0, -1), stepOf({ excess, target }));
         tables.dimensions.put({ dimension }, { floor, target, excess, earlierFloor, steps });
       }
-      const wasFixed = fromVersion === 0 || (isInGrace && clock.wasFixed);
-      const timeMs = fromVersion === 0 ? block.timeMs : clock.timeMs;
+      const wasFixed = !isActiveVersion(fromVersion) || (isInGrace && clock.wasFixed);
+      const timeMs = isActiveVersion(fromVersion) ? clock.timeMs : block.timeMs;
       tables.clock.put({}, { timeMs, graceBlocks: block.height === 0 ? 0 : LOWEST_BLOCKS, wasFixed });
     },
     callbacks: { [PRICING_CALLBACKS]: pricing },

@@ -8,6 +8,7 @@ import { TRANSACTION_KINDS, type TransactionReceipt } from "../../../types/appli
 import { assert } from "../../../types/assert.ts";
 import type { Block } from "../../../types/blocks/block.ts";
 import type { Genesis } from "../../../types/genesis.ts";
+import { ordersLaneByLists } from "../../../types/protocol_rules.ts";
 import { entryOf, sealedEnvelopeCodec } from "../../../types/sealing/envelope.ts";
 import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 
@@ -29,7 +30,7 @@ export function executionOrdersOf(
 function laneOrdersOf({ header, transactions, lists }: Block, operation: OperationEntry): readonly (readonly TransactionReceipt[])[] {
   const { sealedCount, rules } = header;
   const receipts = operation.receipts.slice(0, sealedCount);
-  if (rules === 1 || sealedCount < 2) return [receipts];
+  if (!ordersLaneByLists(rules) || sealedCount < 2) return [receipts];
   const lane = receipts.map(({ hash }, position) => {
     const envelope = sealedEnvelopeCodec.decode(transactions[position] as Uint8Array);
     assert(envelope.ok, "a sealed lane holds sealed transactions");

@@ -8,6 +8,7 @@ import { bytesEqual } from "../../../../types/bytes.ts";
 import { isQuorum, Signers, totalWeightOf, weightOfSigners } from "../../../../types/votes/validator_set.ts";
 import { blobs } from "../api.ts";
 import { migrateSpace, readSpace, writeSpace } from "../earlier/space.ts";
+import { hasClock } from "../versions.ts";
 import { blobSigningBytes, decodeCertificate, encodeAnnouncement } from "../wire/announcement.ts";
 import { delayMsOf } from "../wire/delay.ts";
 import { BLOB_BYTES_MAX, chunksOf, feeOf, KEPT_KIB_MAX, paddedKibOf, VALIDATORS_MIN } from "../wire/layout.ts";
@@ -46,7 +47,7 @@ export const state = implement(blobs, (context: Context) => {
     },
     migrate: () => migrateSpace(context),
     beginBlock({ timeMs }) {
-      if (context.api.version >= 3) advanceClock(tables, { timeMs, lastBlob: countersOf(context).announced });
+      if (hasClock(context.api.version)) advanceClock(tables, { timeMs, lastBlob: countersOf(context).announced });
       for (let count = 0; count < DELETIONS_MAX && work.canStep; count++) {
         const [oldest] = tables.records.list({ limit: 1 }).entries;
         if (oldest === undefined || timeMs < oldest.value.keptUntilMs + delayMsOf(tables, oldest.key.number)) return;

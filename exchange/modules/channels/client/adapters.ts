@@ -6,6 +6,7 @@ import { ownOpening } from "../../../../client/modules/own_opening.ts";
 import { moduleVersion } from "../../../../client/modules/versions.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../../crypto/ed25519_noble.ts";
 import { channels as api } from "../api.ts";
+import { CONTENT_VERSION, canSubmitContent } from "../versions.ts";
 import { expectClientError } from "./errors.ts";
 import type { ChannelChain, ChannelClock, ChannelSuite } from "./ports.ts";
 
@@ -35,7 +36,7 @@ export async function chainOf(client: Client): Promise<ChannelChain> {
   const { account } = client;
   if (account === undefined) throw inputError("Give `createClient` an `account` to sign with.");
   const raw = client.use(api).channels;
-  const takesContent = async (): Promise<boolean> => (await moduleVersion(client, api, { sufficient: 2 })) >= 2;
+  const takesContent = async (): Promise<boolean> => canSubmitContent(await moduleVersion(client, api, { sufficient: CONTENT_VERSION }));
   let writtenHeight = 0;
   // Moves are open, which is faster. After one has got no result the next is sealed, since inclusion lists keep a leader from censoring it.
   let isSealed = false;

@@ -6,6 +6,7 @@ import type { OperationOptions, ReadOptions, Receipt } from "../../../../client/
 import { accountOf } from "../../../../client/modules/session.ts";
 import type { Decimal } from "../../../../types/assets/units.ts";
 import { parseAddress } from "../crypto/address.ts";
+import { lacksExits } from "../versions.ts";
 import { addressBytesOf, addressOf, type EvmAddress } from "../wire/terms.ts";
 import { type CustodyContext, hashOf, UNREAD, versionOf } from "./context.ts";
 import { unitsOf } from "./customer.ts";
@@ -25,7 +26,7 @@ export async function exit(
   { account: named, ...options }: ReadOptions & { readonly account?: string | undefined } = {},
 ): Promise<EvmAddress | undefined> {
   const account = accountOf(context.session, named);
-  if ((await versionOf(context, options)) === 1) return undefined;
+  if (lacksExits(await versionOf(context, options))) return undefined;
   const { value } = orThrow(await context.raw.exits.prove({ account }, options), UNREAD);
   return value && addressOf(value.address);
 }

@@ -1,5 +1,6 @@
 /** What the methods of `client.custody` share: the module's own client, its proven terms, and amounts with their symbol. */
 
+import { hasControls } from "../versions.ts";
 import "../../../../client/codecs.ts";
 
 import type { AmountView } from "../../../../client/modules/amounts.ts";
@@ -93,7 +94,7 @@ export async function stateOf(
   options: ReadOptions | undefined,
 ): Promise<CustodyState & { readonly height: Height }> {
   const { raw } = context;
-  if ((await versionOf(context, options)) >= 2) {
+  if (hasControls(await versionOf(context, options))) {
     const { value, height } = orThrow(await raw.overview({}, options), UNREAD);
     return { ...required(value), height };
   }

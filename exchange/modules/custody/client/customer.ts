@@ -8,6 +8,7 @@ import { accountOf } from "../../../../client/modules/session.ts";
 import { openAccount } from "../../../../client/operations.ts";
 import { type Decimal, parseUnits } from "../../../../types/assets/units.ts";
 import { parseAddress } from "../crypto/address.ts";
+import { hasFeeLimits } from "../versions.ts";
 import { addressBytesOf, type EvmAddress } from "../wire/terms.ts";
 import { amountOf, type CustodyContext, type CustodyTerms, refusal, UNREAD } from "./context.ts";
 import { proveTerms } from "./reads.ts";
@@ -46,7 +47,7 @@ export async function withdraw(
   if (feeMax < terms.withdrawalFee.units) throw refusal("feeAboveMax");
   const { operations } = context.raw;
   const fields = { to: addressBytesOf(to), amount: amount.units };
-  const operation = terms.version < 2 ? operations.withdraw(fields) : operations.withdrawWithin({ ...fields, feeMax });
+  const operation = hasFeeLimits(terms.version) ? operations.withdrawWithin({ ...fields, feeMax }) : operations.withdraw(fields);
   const receipt = await context.client.send([operation], { ...options, debits: [terms.asset] });
   const { id, fee = terms.withdrawalFee.units } = (await eventOf(context, receipt)) ?? {};
   return { ...receipt, id, to, amount, fee: amountOf(terms, fee) };

@@ -5,6 +5,7 @@ import { orThrow } from "../../../../client/modules/errors.ts";
 import type { ReadOptions } from "../../../../client/modules/interface.ts";
 import { accountOf } from "../../../../client/modules/session.ts";
 import type { Height, TransactionHash } from "../../../../types/ids.ts";
+import { boundsLosses, hasVoids } from "../versions.ts";
 import { addressOf, type EvmAddress } from "../wire/terms.ts";
 import { amountOf, type CustodyContext, UNREAD } from "./context.ts";
 import { status } from "./reads.ts";
@@ -83,7 +84,7 @@ export async function deposits(context: CustodyContext, given: HistoryOptions = 
   const views = page.events.map(async (event): Promise<DepositView> => {
     const { entry, amount, repaid } = event.fields;
     // Only a forged payment leads to withholding, and it raises an alarm.
-    const taken = state.version < 3 || state.alarms === 0 ? undefined : await withheldOf(context, event, later);
+    const taken = !boundsLosses(state.version) || state.alarms === 0 ? undefined : await withheldOf(context, event, later);
     const isReverted = repairs.some((repair) => isAfter(repair, event) && repair.fields.count < entry);
     const isWaiting = waiting > 0n && repaid < amount && (credited === undefined || isAfter(event, credited));
     const stage = isReverted ? "reverted" : (taken?.stage ?? (isWaiting ? "waiting" : "credited"));
@@ -117,7 +118,7 @@ export async function withdrawals(context: CustodyContext, given: HistoryOptions
   const views = page.events.map(async ({ fields: { id, to, amount, fee }, transaction, height, timeMs }): Promise<WithdrawalView> => {
     const signatures = orThrow(await raw.withdrawal({ id }, later), UNREAD).value?.signatures.length;
     const usual = signatures === undefined ? "paid" : signatures < quorum ? "signing" : "signed";
-    const stage = state.version < 2 ? usual : await stageOf(context, { id, usual, quorum }, later);
+    const stage = hasVoids(state.version) ? await stageOf(context, { id, usual, quorum }, later) : usual;
     const amounts = { amount: amountOf(state, amount), fee: amountOf(state, fee) };
     return { id, to: addressOf(to), ...amounts, stage, signatures, quorum, transaction, height, timeMs };
   });

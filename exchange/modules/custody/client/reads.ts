@@ -7,6 +7,7 @@ import { idOf } from "../../../../client/modules/session.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { type AccountId, type Height, ZERO_HASH } from "../../../../types/ids.ts";
 import type { CustodyLog, SignedRecord, WithdrawalRecord } from "../api.ts";
+import { boundsLosses, hasControls, hasJournal, hasVoids } from "../versions.ts";
 import { deficitOf, NO_CONTROLS, positivePartOf, smallerOf, uncoveredOf } from "../wire/books.ts";
 import type { LogHead } from "../wire/log.ts";
 import { addressOf, decodeWitnesses, type EvmAddress, NOBODY, type Witness } from "../wire/terms.ts";
@@ -100,7 +101,7 @@ export async function status(context: CustodyContext, options?: ReadOptions): Pr
     heldCount,
     stoppedBy,
     isUnderRepair,
-    hasDeficit: state.version >= 3 && sums.deficit.units > 0n,
+    hasDeficit: boundsLosses(state.version) && sums.deficit.units > 0n,
     ...sums,
   };
 }
@@ -108,7 +109,7 @@ export async function status(context: CustodyContext, options?: ReadOptions): Pr
 export async function proveTerms(context: CustodyContext, options?: ReadOptions): Promise<CustodyTerms> {
   const stored = required(orThrow(await context.raw.terms.prove({}, options), UNREAD).value);
   const version = await versionOf(context, options);
-  const controls = version < 2 ? NO_CONTROLS : required(orThrow(await context.raw.controls.prove({}, options), UNREAD).value);
+  const controls = hasControls(version) ? required(orThrow(await context.raw.controls.prove({}, options), UNREAD).value) : NO_CONTROLS;
   return termsOf(context, { ...stored, ...controls, version }, required(decodeWitnesses(stored.witnesses)));
 }
 
@@ -125,7 +126,7 @@ export async function proveLog({ raw }: CustodyContext, options?: ReadOptions): 
 
 export async function proveDeficit(context: CustodyContext, options?: ReadOptions): Promise<ProvenAt<bigint>> {
   const before = await proveLog(context, options);
-  if ((await versionOf(context, options)) < 2) return { ...before, value: deficitOf({ ...before.value, ...NO_CONTROLS }) };
+  if (!hasControls(await versionOf(context, options))) return { ...before, value: deficitOf({ ...before.value, ...NO_CONTROLS }) };
   const { value, height } = orThrow(await context.raw.controls.prove({}, { ...options, minHeight: before.height }), UNREAD);
   // The two rows may be of different heights, so the log is proven on both sides of the other.
   const after = await proveLog(context, { ...options, minHeight: height });
@@ -164,7 +165,7 @@ export async function* open(
 }
 
 export async function* voids(context: CustodyContext, options?: ReadOptions): AsyncGenerator<VoidSignatures, void, undefined> {
-  if ((await versionOf(context, options)) < 2) return;
+  if (!hasVoids(await versionOf(context, options))) return;
   for (let from: string = ZERO_HASH; ; ) {
     const page = required(orThrow(await context.raw.voiding({ from }, options), UNREAD).value);
     for (const each of page.voids) yield { ...each, round: page.round, signatures: inHex(each.signatures) };
@@ -175,7 +176,7 @@ export async function* voids(context: CustodyContext, options?: ReadOptions): As
 
 export async function logHashAt(context: CustodyContext, entry: number, options?: ReadOptions): Promise<string | undefined> {
   const { value } = orThrow(await context.raw.entries.get({ entry }, options), UNREAD);
-  if (value !== undefined || (await versionOf(context, options)) < 2) return value?.logHash;
+  if (value !== undefined || !hasJournal(await versionOf(context, options))) return value?.logHash;
   return orThrow(await context.raw.journal.get({ entry }, options), UNREAD).value?.entryHash;
 }
 

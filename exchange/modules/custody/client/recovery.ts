@@ -4,6 +4,7 @@ import type { AmountView } from "../../../../client/modules/amounts.ts";
 import { inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { OperationOptions, ReadOptions, Receipt } from "../../../../client/modules/interface.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { boundsLosses } from "../versions.ts";
 import { addressOf, type EvmAddress } from "../wire/terms.ts";
 import { amountOf, type CustodyContext, refusal, required, UNREAD, versionOf } from "./context.ts";
 import { type CustodyStatus, proveTerms, status } from "./reads.ts";
@@ -24,7 +25,7 @@ export type RepairOutcome = Pick<CustodyStatus, "isUnderRepair" | "deficit" | "o
 
 export async function* withheld(context: CustodyContext, options?: ReadOptions): AsyncGenerator<WithheldDeposit, void, undefined> {
   const terms = await proveTerms(context, options);
-  if (terms.version < 3) return;
+  if (!boundsLosses(terms.version)) return;
   for (let from = 0; ; ) {
     const { deposits, next } = required(orThrow(await context.raw.withholdings({ from }, options), UNREAD).value);
     for (const each of deposits)
@@ -45,7 +46,7 @@ export async function reimburse(
   const signal = options?.signal;
   const terms = await proveTerms(context, { signal });
   // Proven, since the operation names no amount.
-  const row = terms.version < 3 ? undefined : orThrow(await raw.withheld.prove({ entry }, { signal }), UNREAD).value;
+  const row = boundsLosses(terms.version) ? orThrow(await raw.withheld.prove({ entry }, { signal }), UNREAD).value : undefined;
   if (row === undefined) throw refusal("nothingWithheld");
   const receipt = await client.send([raw.operations.reimburse({ entry })], { ...options, debits: [terms.asset] });
   return { ...receipt, entry, account: row.account, amount: amountOf(terms, row.amount) };
@@ -54,7 +55,7 @@ export async function reimburse(
 export async function reopen(context: CustodyContext, given: OperationOptions = {}): Promise<RepairOutcome> {
   const { client, raw } = context;
   const { signal } = given;
-  if ((await versionOf(context, { signal })) < 3)
+  if (!boundsLosses(await versionOf(context, { signal })))
     throw inputError("This needs version 3 of custody. In version 2, `sealstone custody repair apply` reopens withdrawals.");
   let now = await status(context, { signal });
   while (!now.hasDeficit && (now.isUnderRepair || now.heldCount > 0)) {

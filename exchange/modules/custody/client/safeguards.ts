@@ -3,6 +3,7 @@
 import { inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import { accountOf } from "../../../../client/modules/session.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
+import { hasControls } from "../versions.ts";
 import { isStopped } from "../wire/books.ts";
 import { AMOUNT_LIMIT, QUOTE_INTERVAL_MS } from "../wire/terms.ts";
 import { hasPosition, quoteSequenceOf, resumeSequenceOf, stopSequenceOf, voidSequenceOf } from "../wire/votes.ts";
@@ -63,6 +64,6 @@ export function resume(context: CustodyContext, options: WitnessOptions = {}): P
 export async function standingOf(context: CustodyContext, signal: AbortSignal | undefined) {
   const own = accountOf(context.session, undefined);
   const state = await stateOf(context, { signal });
-  if (state.version < 2) throw inputError("This needs version 2 of custody. The validators activate it with an upgrade plan.");
+  if (!hasControls(state.version)) throw inputError("This needs version 2 of custody. The validators activate it with an upgrade plan.");
   return { state, position: state.witnesses.findIndex(({ account }) => account === own) };
 }

@@ -2,6 +2,7 @@
 
 import { formatUnits } from "../../../../types/assets/units.ts";
 import { calldataOf, keccakOf } from "../crypto/abi.ts";
+import { boundsLosses } from "../versions.ts";
 import {
   addressOf,
   ask,
@@ -167,7 +168,7 @@ async function requireNoDeficit({ askDeficit, version = 3 }: WalletTerms, signal
   const hasDeficit = await askDeficit?.(signal).catch(() => {
     signal?.throwIfAborted();
     // Earlier versions withhold nothing, and released programs deposit there without a node. The question only notices a raise.
-    if (version < 3) return false;
+    if (!boundsLosses(version)) return false;
     throw new EvmError("unanswered", "Nothing was deposited, since the venue could not be asked whether it has a deficit. Try again.");
   });
   if (hasDeficit) throw new EvmError("deficit", "Nothing was deposited, since the venue has a deficit. Wait until it has covered that.");

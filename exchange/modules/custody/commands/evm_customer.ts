@@ -18,6 +18,7 @@ import { amountOf } from "../client/context.ts";
 import { EvmError } from "../client/evm_error.ts";
 import { type CustodyClient, custody } from "../client/index.ts";
 import { custodyWallet } from "../client/wallet.ts";
+import { hasExits } from "../versions.ts";
 import { withEvmSigner } from "./evm/signer.ts";
 import { EVM_KEY, EVM_NODE, failing, providerOf, signerOf, unitsOf } from "./evm_options.ts";
 
@@ -65,8 +66,8 @@ export const CUSTOMER_COMMANDS: CommandTable = {
         const { text } = amountOf(terms, mined.amount);
         const next = input.wait === true ? "The chain has applied it." : "It is credited once the EVM chain has finalized it.";
         const lost = withheld && `${withheld.text} of it is withheld, since it has replaced forged payments`;
-        const exitAddress = own.account === undefined || terms.version < 2 ? undefined : await keepExitAddress(own, signer.address);
-        if (own.account === undefined && terms.version >= 2)
+        const exitAddress = own.account === undefined || !hasExits(terms.version) ? undefined : await keepExitAddress(own, signer.address);
+        if (own.account === undefined && hasExits(terms.version))
           warn("A deposit with --to sets no exit address. The account does that by `sealstone custody set-exit`.");
         print(
           input,

@@ -12,6 +12,7 @@ import { ask, type ContractStage, decimalsOf, quantityOf, readContract } from ".
 import { REFUSALS } from "../client/evm_error.ts";
 import { calldataOf } from "../crypto/abi.ts";
 import { checksummed } from "../crypto/address.ts";
+import { logsCover } from "../versions.ts";
 import { AMOUNT_LIMIT, type EvmAddress } from "../wire/terms.ts";
 import { type SignedWithdrawal, typedDataOf } from "../wire/typed_data.ts";
 import { ownerCalls } from "./evm/calls.ts";
@@ -52,7 +53,8 @@ export const FUNDS_COMMANDS: CommandTable = {
         const amount = unitsOf(input.amount, decimals);
         if (amount <= 0n || amount >= AMOUNT_LIMIT) throw usageFailure(REFUSALS.BadAmount);
         const atToken = (name: string) => ({ to: summary.token, data: calldataOf(`${name}(address,uint256)`, contract, amount) });
-        if (summary.version === 1) return printStep(input, { calls: [atToken("transfer")], next: "The first contract logs no cover." });
+        if (!logsCover(summary.version))
+          return printStep(input, { calls: [atToken("transfer")], next: "The first contract logs no cover." });
         const calls = [atToken("approve"), { to: contract, data: ownerCalls.cover(amount) }];
         printStep(input, { calls, next: "The deficit falls when the witnesses have reported the entry." });
       })(),

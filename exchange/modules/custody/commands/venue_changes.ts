@@ -3,6 +3,7 @@
 import { formatUnits } from "../../../../types/assets/units.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { type CustodyParameters, custody } from "../api.ts";
+import { lacksControls } from "../versions.ts";
 import { addressOf, decodeWitnesses } from "../wire/terms.ts";
 
 const IN_CONTRACT = "The contract's owner must make the same change there.";
@@ -31,7 +32,7 @@ export const compare: changes.Compare = async ({ venue, module, chain, parameter
     token: pairOf(({ token }) => (token.length === 0 ? "none" : addressOf(token))),
     withdrawalFeeMax: amountOf("withdrawalFeeMax"),
   };
-  const newer = version === 1 ? changes.later("it needs version 2 of custody: sealstone upgrade plan custody --latest") : remedy;
+  const newer = lacksControls(version) ? changes.later("it needs version 2 of custody: sealstone upgrade plan custody --latest") : remedy;
   const changed = [
     ...changes.changedOf("custody", move, newer).map((each) => ({ ...each, caution: AFTER_MOVE })),
     ...changes.changedOf("custody", added, newer),

@@ -8,6 +8,7 @@ import { amountText, countOf, numberText, shortHash, spanText } from "../../../.
 import { t } from "../../../../types/schema/index.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { type CustodyState, custody } from "../api.ts";
+import { boundsLosses } from "../versions.ts";
 import { isStopped, presentFeeOf, uncoveredOf } from "../wire/books.ts";
 import { addressOf, NOBODY, quorumOf } from "../wire/terms.ts";
 
@@ -65,7 +66,7 @@ function Books({ state, money }: Props) {
       {state.isUnderRepair && (
         <p role="alert" class="warn">
           A repair is under way, so nobody can withdraw.{" "}
-          {state.version > 2
+          {boundsLosses(state.version)
             ? "It can end once no deficit is left."
             : state.isApproved
               ? "Its list is approved, and must be applied."
@@ -80,7 +81,7 @@ function Books({ state, money }: Props) {
       {deficit > 0n && (
         <p role="alert" class="warn">
           No deposit backs {money(deficit)} of these books. The venue must cover that in the contract.
-          {state.version > 2 && " Until then nobody can withdraw, and deposits may be withheld."}
+          {boundsLosses(state.version) && " Until then nobody can withdraw, and deposits may be withheld."}
         </p>
       )}
       <Facts facts={facts} />

@@ -8,9 +8,10 @@ import { ZERO_HASH } from "../../../../types/ids.ts";
 import type { AppliedEntry } from "../api.ts";
 import { firstLogHashOf, nextLogHashOf } from "../crypto/hashes.ts";
 import { renewFalseRecords } from "../earlier/version_1.ts";
+import { hasJournal, readsSecondContract } from "../versions.ts";
 import { type LogHead, moveIdOf } from "../wire/log.ts";
 import { addressOf, ENTRIES_KEPT, NOBODY } from "../wire/terms.ts";
-import { type Books, booksOf, type CustodyContext, isBounded, isVersion1, needsRepair, store } from "./context.ts";
+import { type Books, booksOf, type CustodyContext, isBounded, needsRepair, store } from "./context.ts";
 import { undoEntry } from "./entries.ts";
 import { appliedAt } from "./journal.ts";
 
@@ -23,7 +24,7 @@ export function activate(context: CustodyContext): void {
   const { asset, decimals, evmChainId, contract, witnesses } = before ?? parameters;
   if (asset !== parameters.asset || decimals !== parameters.decimals) throw new TypeError("the asset and its decimals cannot change");
   const isMove = !bytesEqual(contract, parameters.contract);
-  if (evmChainId !== parameters.evmChainId || (isMove && isVersion1(context)))
+  if (evmChainId !== parameters.evmChainId || (isMove && !readsSecondContract(context.api.version)))
     throw new TypeError("the contract and its chain cannot change, since that contract holds the money");
   const books = booksOf(context);
   if (parameters.repair > books.repairs + 1) throw new TypeError(`the next repair has the number ${books.repairs + 1}`);
@@ -83,7 +84,7 @@ function repair(context: CustodyContext, books: Books, { isMove }: { readonly is
     throw new TypeError(`entry ${head.count} is no longer kept, so a repair cannot undo all later ones; wind the venue down`);
   if (known !== undefined && known !== head.logHash)
     throw new TypeError(`the log has another hash at ${head.count}; name the last count at which it agrees with the contract`);
-  if (isVersion1(context)) renewFalseRecords(tables, head);
+  if (!hasJournal(context.api.version)) renewFalseRecords(tables, head);
   else {
     noteUndone(context, books, head);
     hold(context, books, head);

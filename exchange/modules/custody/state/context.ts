@@ -5,6 +5,7 @@ import type { IssuingAccess } from "../../../../ledger/modules/issuing.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { Writable } from "../../../../types/writable.ts";
 import type { CustodyControls, CustodyLog, custody } from "../api.ts";
+import { boundsLosses, hasControls, hasRepairs } from "../versions.ts";
 import { type BooksAndSupply, NO_CONTROLS, uncoveredOf } from "../wire/books.ts";
 import type { Witness } from "../wire/terms.ts";
 
@@ -22,16 +23,13 @@ export function booksOf({ tables, chainId }: CustodyContext): Books {
 
 export function store(context: CustodyContext, books: Books): void {
   context.tables.log.put({}, books);
-  if (isVersion1(context)) return;
-  const isRestricted = isVersion2(context) && (books.isUnderRepair || (books.isRestricted && books.owed > 0n));
+  if (!hasControls(context.api.version)) return;
+  const isRestricted = hasRepairs(context.api.version) && (books.isUnderRepair || (books.isRestricted && books.owed > 0n));
   context.tables.controls.put({}, { ...books, isRestricted });
 }
 
-/** What the versions 1 and 2 do in another way stands in `earlier/`. */
-export const isVersion1 = ({ api }: KernelContext): boolean => api.version === 1;
-export const isVersion2 = ({ api }: KernelContext): boolean => api.version === 2;
-/** From version 3 on, a loss is bounded beforehand, and nothing is taken back. */
-export const isBounded = ({ api }: KernelContext): boolean => api.version >= 3;
+/** What a version that does not bound losses does instead stands in `earlier/`. */
+export const isBounded = ({ api }: KernelContext): boolean => boundsLosses(api.version);
 
 export const withSupply = ({ bank, parameters }: CustodyContext, books: Books): BooksAndSupply => ({
   ...books,

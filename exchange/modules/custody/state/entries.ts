@@ -4,10 +4,11 @@
 import { unreachable } from "../../../../types/assert.ts";
 import { type AccountId, ZERO_HASH } from "../../../../types/ids.ts";
 import type { AppliedEntry, WithdrawalRecord } from "../api.ts";
+import { hasDebts, hasVoids } from "../versions.ts";
 import { positivePartOf, smallerOf } from "../wire/books.ts";
 import type { LogEntry, LogHead } from "../wire/log.ts";
 import { AMOUNT_LIMIT, addressOf, NOBODY } from "../wire/terms.ts";
-import { type Books, type CustodyContext, isVersion1 } from "./context.ts";
+import type { Books, CustodyContext } from "./context.ts";
 import { canCredit, credit, dueTo, isBadAccount, setDue } from "./credits.ts";
 import { appliedAt, forget, keep } from "./journal.ts";
 import { deleteRecord, findRecord, refund } from "./records.ts";
@@ -91,7 +92,7 @@ export function undoEntry(context: CustodyContext, books: Books, entry: number, 
   const { withdrawals, held } = context.tables;
   books.unpaid += record.amount;
   // CU23: a restored record is held too, since it may have been held before. It keeps its own count and hash.
-  if (isVersion1(context)) withdrawals.put({ id: subject }, { ...record, ...head });
+  if (!hasVoids(context.api.version)) withdrawals.put({ id: subject }, { ...record, ...head });
   else held.put({ id: subject }, record);
 }
 
@@ -142,7 +143,7 @@ function applyPayment(context: CustodyContext, books: Books, { subject: id, amou
     context.emit.paid({ account: record.account, id, entry: books.count, amount });
     return { effect: "payment", record };
   }
-  if (isVersion1(context) || !canCredit(context, record.account)) return { effect: "unmatchedPayment" };
+  if (!hasDebts(context.api.version) || !canCredit(context, record.account)) return { effect: "unmatchedPayment" };
   // CU17: the id is used up, so the true withdrawal can never be paid.
   refund(context, books, record, "forged");
   return { effect: "forgedPayment", record };

@@ -9,11 +9,12 @@ import { custody } from "../api.ts";
 import { admissionOf } from "../earlier/admission.ts";
 import { recover } from "../earlier/clawback.ts";
 import { approve, confirm, freeApproval } from "../earlier/lists.ts";
+import { hasRepairs } from "../versions.ts";
 import { findParametersError } from "../wire/parameters.ts";
 import { decodeWitnesses } from "../wire/terms.ts";
 import { activate, migrate } from "./activation.ts";
 import { freeQuote, quoteFee } from "./ballots.ts";
-import { booksOf, type CustodyContext, isBounded, isVersion2, type KernelContext, store } from "./context.ts";
+import { booksOf, type CustodyContext, isBounded, type KernelContext, store } from "./context.ts";
 import { credit, dueTo } from "./credits.ts";
 import { queriesOf } from "./queries.ts";
 import { cover, reclaim, reopen, repay } from "./recovery.ts";
@@ -39,7 +40,7 @@ function create(kernel: KernelContext): Handlers<typeof custody> {
     activate: () => activate(context),
     migrate: () => migrate(context),
     // CU24: the hook costs every operation of the chain some time, so only a plan that names a repair installs it.
-    ...(parameters.repair > 0 && isVersion2(context) && { admit: admissionOf(context) }),
+    ...(parameters.repair > 0 && hasRepairs(context.api.version) && { admit: admissionOf(context) }),
     operations: {
       report: decoded(context, "report", (input) => report(context, input)),
       sign: decoded(context, "sign", (input) => sign(context, input)),

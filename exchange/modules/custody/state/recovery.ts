@@ -2,10 +2,11 @@
 
 import type { AccountId } from "../../../../types/ids.ts";
 import { findUnfinished } from "../earlier/lists.ts";
+import { hasRepairs } from "../versions.ts";
 import { deficitOf, isReserved, isStopped, positivePartOf, smallerOf } from "../wire/books.ts";
 import type { LogHead } from "../wire/log.ts";
 import { AMOUNT_LIMIT, RELEASED_MAX } from "../wire/terms.ts";
-import { type Books, booksOf, type CustodyContext, isInDeficit, isVersion2, needsRepair, store } from "./context.ts";
+import { type Books, booksOf, type CustodyContext, isInDeficit, needsRepair, store } from "./context.ts";
 import { credit, dueTo, setDue } from "./credits.ts";
 import { appliedAt } from "./journal.ts";
 
@@ -16,7 +17,7 @@ export function reopen(context: CustodyContext): "ok" | "noRepair" | "creditsSto
   if (isStopped(books)) return "creditsStopped";
   if (isInDeficit(context)) return "deficitLeft";
   if (books.isUnderRepair) {
-    const unfinished = isVersion2(context) ? findUnfinished(books) : undefined;
+    const unfinished = hasRepairs(context.api.version) ? findUnfinished(books) : undefined;
     if (unfinished !== undefined) return unfinished;
     store(context, { ...books, isUnderRepair: false });
     emit.reopened({ repair: books.repairs, deficit: positivePartOf(deficitOf(books)) });

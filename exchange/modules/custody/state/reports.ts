@@ -5,12 +5,13 @@ import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
 import { fromHex } from "../../../../types/bytes.ts";
 import type { custody } from "../api.ts";
 import { logHashesOf } from "../crypto/hashes.ts";
+import { hasJournal, readsSecondContract } from "../versions.ts";
 import { isStopped } from "../wire/books.ts";
 import { decodeEntries, type LogEntry, type LogHead } from "../wire/log.ts";
 import { quorumOf } from "../wire/terms.ts";
 import { reportSequenceOf, voteOn } from "../wire/votes.ts";
 import { updateBlockRecords } from "./block_records.ts";
-import { type Books, booksOf, type CustodyContext, isVersion1, positionOf, store } from "./context.ts";
+import { type Books, booksOf, type CustodyContext, positionOf, store } from "./context.ts";
 import { applyEntry } from "./entries.ts";
 import { hasRoomUpTo } from "./journal.ts";
 
@@ -43,7 +44,7 @@ export function report(context: CustodyContext, input: Report): "ok" | ReportErr
     head = { count: head.count + 1, logHash: hash };
   }
   const agreed = entries.slice(0, head.count - books.count);
-  if (agreed.length > 0 && !isVersion1(context)) updateBlockRecords(context, books, head);
+  if (agreed.length > 0 && hasJournal(context.api.version)) updateBlockRecords(context, books, head);
   for (const [index, entry] of agreed.entries()) applyEntry(context, books, entry, hashes[index] as string);
   store(context, books);
   return "ok";
@@ -60,7 +61,7 @@ export function freeReport(context: CustodyContext, input: Report): number | und
 function check(context: CustodyContext, { count, logHash, entries: bytes }: Report): CheckedReport | ReportError {
   const witness = context.sender.id;
   if (positionOf(context, witness) < 0) return "notWitness";
-  const all = decodeEntries(bytes, isVersion1(context) ? 1 : 2);
+  const all = decodeEntries(bytes, readsSecondContract(context.api.version) ? 2 : 1);
   if (all === undefined) return "badEntries";
   const books = booksOf(context);
   if (isStopped(books)) return "creditsStopped";

@@ -5,10 +5,11 @@ import { bytesEqual } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { custody, SignedRecord, WithdrawalRecord } from "../api.ts";
 import { withdrawalIdOf } from "../crypto/hashes.ts";
+import { bindsIdsToLog, hasDebts } from "../versions.ts";
 import { presentFeeOf } from "../wire/books.ts";
 import { addressBytesOf, isAddress, SIGNATURE_BYTES } from "../wire/terms.ts";
 import { signatureSequenceOf } from "../wire/votes.ts";
-import { booksOf, type CustodyContext, isInDeficit, isVersion1, needsRepair, positionOf, store } from "./context.ts";
+import { booksOf, type CustodyContext, isInDeficit, needsRepair, positionOf, store } from "./context.ts";
 import { credit, dueTo } from "./credits.ts";
 
 type Withdraw = ValuesOf<typeof custody.operations.withdrawWithin>;
@@ -25,7 +26,7 @@ export function withdraw(context: CustodyContext, { to, amount, feeMax }: Withdr
   const controls = tables.controls.get({});
   if (controls !== undefined && needsRepair(context, controls)) return "underRepair";
   if (isInDeficit(context)) return "inDeficit";
-  if (!isVersion1(context) && dueTo(context, sender.id) < 0n) return "accountOwes";
+  if (hasDebts(context.api.version) && dueTo(context, sender.id) < 0n) return "accountOwes";
   const fee = presentFeeOf(parameters, controls?.quotedFee ?? 0n);
   if (fee > feeMax) return "feeAboveMax";
   bank.take({ asset, amount: amount + fee });
@@ -33,7 +34,7 @@ export function withdraw(context: CustodyContext, { to, amount, feeMax }: Withdr
   books.issued -= amount + fee;
   books.unpaid += amount;
   const number = ++books.lastWithdrawal;
-  const id = withdrawalIdOf(context.chainId, number, isVersion1(context) ? undefined : books.logHash);
+  const id = withdrawalIdOf(context.chainId, number, bindsIdsToLog(context.api.version) ? books.logHash : undefined);
   const { count, logHash } = books;
   tables.withdrawals.put({ id }, { number, account: sender.id, to, amount, count, logHash, timeMs: block.timeMs });
   emit.withdrawn({ account: sender.id, id, to, amount, fee });

@@ -1,6 +1,7 @@
 /** CU1: an entry of the contract's log, in the bytes that the contract hashes and that a report carries. */
 
 import { concatBytes, fromHex, toHex } from "../../../../types/bytes.ts";
+import { logsAddresses } from "../versions.ts";
 import { AMOUNT_LIMIT, type EvmAddress } from "./terms.ts";
 
 /** The first byte of an entry of the second contract (CU60). */
@@ -49,7 +50,7 @@ export function decodeEntries(bytes: Uint8Array, version: ContractVersion = 1): 
   for (let at = 0; at < bytes.length; at += ENTRY_BYTES) {
     const subject = toHex(bytes.subarray(at + 1, at + 33));
     const entry = entryOf(bytes[at] ?? 0, { subject, value: toHex(bytes.subarray(at + 33, at + ENTRY_BYTES)) });
-    if (entry === undefined || (version === 1 && entry.address !== undefined)) return undefined;
+    if (entry === undefined || (!logsAddresses(version) && entry.address !== undefined)) return undefined;
     entries.push(entry);
   }
   return entries;

@@ -2,6 +2,7 @@
 
 import type { Market } from "../../../../types/markets/terms.ts";
 import { mulDivFloor } from "../../margin/state/service.ts";
+import { hasCycles } from "../versions.ts";
 import { type GuardsContext, ROW_WORK, ROWS_MAX, type Row } from "./context.ts";
 import type { Counts } from "./counts.ts";
 import { bounded, DRAIN_MS, drained, leftMsOf } from "./numbers.ts";
@@ -20,7 +21,7 @@ type Cycles = Omit<Row<"cycles">, "countMs">;
 /** GW4: finding a row of costs, and writing it and the row that takes its share. */
 const COST_WORK = 3 * ROW_WORK;
 
-export const countsCycles = ({ changes, api }: GuardsContext): boolean => changes.spotCyclesCount && api.version >= 2;
+export const countsCycles = ({ changes, api }: GuardsContext): boolean => changes.spotCyclesCount && hasCycles(api.version);
 
 /** What X68 limits for a purchase with `asset`. It is 0 for a trader that sells in the market where it has bought. */
 export function cycleLossOf(context: GuardsContext, slot: number, asset: number): number {

@@ -1,5 +1,6 @@
 /** X540: a fill in a contract is valued again at the mark of five seconds later, since a thief can know the next marks. */
 
+import { hasMarkouts } from "../versions.ts";
 import { MARKOUT_SECONDS } from "../wire/limits.ts";
 import { framedStep, type GuardsContext, ROW_WORK, ROWS_MAX, type Row } from "./context.ts";
 import { bounded } from "./numbers.ts";
@@ -24,7 +25,7 @@ const MARKOUTS_MAX = 680;
 
 /** `lots` are negative for a sale. In a full table, and in version 1, they keep their first value. */
 export function queueMarkout({ tables: { markouts }, block, api }: GuardsContext, { slot, market, mark }: Traded, lots: number): void {
-  if (lots === 0 || api.version < 2) return;
+  if (lots === 0 || !hasMarkouts(api.version)) return;
   const key = { second: Math.floor(block.timeMs / 1_000), slot, market, mark };
   const earlier = markouts.get(key);
   const net = lots + (earlier === undefined ? 0 : earlier.bought - earlier.sold);

@@ -5,6 +5,7 @@ import type { Receipt } from "../../../../client/modules/interface.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { formatSize } from "../../../client/catalog.ts";
 import { grainsOrZeroOf } from "../../margin/client/context.ts";
+import { takesOverWithoutIndex } from "../versions.ts";
 import { changeOf, type TakenPosition } from "../wire/lists.ts";
 import { BAND_RATES, type Band, edgesOf, isNearEdge, PERCENT, TAKEOVER_POSITIONS_MAX, type Valuation } from "../wire/terms.ts";
 import {
@@ -233,7 +234,7 @@ const readAgain = async (context: HiddenContext, { state }: Takeovers): Promise<
 
 /** HO23, HO40: from version 2 on, a takeover waits for a valid index. */
 async function withIndex(context: HiddenContext, first: Takeovers, signal: AbortSignal | undefined): Promise<Takeovers> {
-  if (first.state.stored.hasIndex || (await context.version()) === 1) return first;
+  if (first.state.stored.hasIndex || takesOverWithoutIndex(await context.version())) return first;
   for (const untilMs = performance.now() + INDEX_MS_MAX; performance.now() < untilMs; ) {
     await pause(5 * POLL_MS, signal);
     const read = await readAgain(context, first);

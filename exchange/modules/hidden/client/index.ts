@@ -1,6 +1,7 @@
 /** `createClient(…).use(hidden)`: hidden accounts, their auctions and their margin, in symbols and decimals. The methods throw
  *  ClientError. Proofs are made on the calling thread, and take up to a quarter of a second each. */
 
+import { hasPoolDetails, lacksMidpointPools } from "../versions.ts";
 import "../../../../client/codecs.ts";
 
 import { asInput, describeUnits } from "../../../../client/modules/assets.ts";
@@ -132,10 +133,9 @@ function inEitherVersion<Table extends object>(first: object, latest: Table): Ta
 async function show(context: HiddenContext, pool: number): Promise<HiddenPoolDetails> {
   const { stored, market } = await context.read(pool);
   const results = orThrow(await context.module.resultsOf({ pool }), { what: "The auctions could not be read" }).value?.results ?? [];
-  const details =
-    (await context.version()) > 1
-      ? orThrow(await context.module.detailsOf({ pool }), { what: "The pool could not be read" }).value
-      : undefined;
+  const details = hasPoolDetails(await context.version())
+    ? orThrow(await context.module.detailsOf({ pool }), { what: "The pool could not be read" }).value
+    : undefined;
   return {
     ...views.poolViewOf(market, stored),
     feed: details?.feed ?? undefined,
@@ -168,7 +168,7 @@ async function open(context: HiddenContext, request: NewHiddenPool): Promise<Gov
 
 /** A feed's number is proven, or a node could have the venue sign for another one. */
 async function feedOf(context: HiddenContext, symbol: string): Promise<number> {
-  if ((await context.version()) === 1)
+  if (lacksMidpointPools(await context.version()))
     throw inputError("A midpoint pool needs version 2 of the module `hidden`. See: sealstone upgrade plan hidden");
   return (await context.client.use(oracles).oracles.feed(symbol)).feed;
 }

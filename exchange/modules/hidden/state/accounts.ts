@@ -5,20 +5,11 @@ import type { AccountRecord, HiddenInput, PoolRecord } from "../api.ts";
 import { addAmount, commit } from "../crypto/commitments.ts";
 import { parseScalar } from "../crypto/scalars.ts";
 import type { Statement } from "../crypto/statements.ts";
+import { hasNeedsKeyError } from "../versions.ts";
 import { POOL_ACCOUNTS_MAX, POOL_GRAINS_LIMIT } from "../wire/terms.ts";
 import { isBandValid, isPaused, setBand } from "./bands.ts";
 import { repayClaims } from "./claims.ts";
-import {
-  changeOwn,
-  entryOf,
-  findFreeMember,
-  type HiddenContext,
-  isFirstVersion,
-  type Member,
-  NO_BYTES,
-  NO_POINT,
-  type Outcome,
-} from "./context.ts";
+import { changeOwn, entryOf, findFreeMember, type HiddenContext, type Member, NO_BYTES, NO_POINT, type Outcome } from "./context.ts";
 import { bandEdgesOf, commitmentsOf, scopeOf, verify } from "./proofs.ts";
 
 type Asset = "size" | "cash";
@@ -40,7 +31,7 @@ const NEW_ACCOUNT: AccountRecord = {
 export function deposit(context: HiddenContext, { pool: number, version, note, asset, grains }: HiddenInput<"deposit">): Outcome {
   const { tables, bank, sender, parameters, markets } = context;
   // HO27: a withdrawal has a proof, so it cannot be a part of a call (MK44).
-  if (sender.isInCall && context.changes.hiddenNeedsKey) return isFirstVersion(context) ? "badSignature" : "needsKey";
+  if (sender.isInCall && context.changes.hiddenNeedsKey) return hasNeedsKeyError(context.api.version) ? "needsKey" : "badSignature";
   const key = { pool: number, owner: sender.id };
   const pool = tables.pools.get({ pool: number });
   if (pool === undefined) return "poolNotFound";

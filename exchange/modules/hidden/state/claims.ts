@@ -2,8 +2,9 @@
  *  pool keeps the amount until the debtor proves that it did. */
 
 import type { AccountId } from "../../../../types/ids.ts";
+import { hasClaims } from "../versions.ts";
 import { CLAIMS_MAX } from "../wire/terms.ts";
-import { type AccountKey, entryOf, type HiddenContext, isFirstVersion, NOBODY, WORK } from "./context.ts";
+import { type AccountKey, entryOf, type HiddenContext, NOBODY, WORK } from "./context.ts";
 
 export interface Claim {
   readonly debtor: AccountId;
@@ -21,7 +22,7 @@ export function addClaim({ tables, emit, work }: HiddenContext, pool: number, { 
 
 /** Call last in an operation that has shown the account to be solvent. The venue gets what a creditor's account cannot take. */
 export function repayClaims(context: HiddenContext, { pool: number, owner: debtor }: AccountKey): void {
-  if (isFirstVersion(context)) return;
+  if (!hasClaims(context.api.version)) return;
   const { tables, bank, emit, work } = context;
   const from = { pool: number, debtor, creditor: NOBODY };
   for (let repaid = 0; repaid < CLAIMS_MAX; repaid++) {

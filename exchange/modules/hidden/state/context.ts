@@ -7,6 +7,7 @@ import type { MarketsService } from "../../markets/state/service.ts";
 import type { OracleService } from "../../oracles/state/service.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import type { AccountRecord, HoldRecord, hidden, PoolRecord } from "../api.ts";
+import { storesHolds } from "../versions.ts";
 import { POOL_ACCOUNTS_MAX } from "../wire/terms.ts";
 
 /** In version 1 it lacks `oracles`, and all that version 2 appends to the declaration. */
@@ -61,11 +62,9 @@ export const NO_FEED = { feed: 0, sizeDecimals: 0, cashDecimals: 0 } as const;
 
 const NO_COUNTERS: Counters = { pools: 0, versions: 0, requests: 0, opened: 0, usedMs: 0, usedAtMs: 0 };
 
-export const isFirstVersion = ({ api }: HiddenContext): boolean => api.version === 1;
-
 /** HO34: undefined unless the pool is held at an edge, and always in version 1. */
 export function holdOf(context: HiddenContext, pool: number): HoldRecord | undefined {
-  const live = isFirstVersion(context) ? undefined : context.tables.live.get({ pool });
+  const live = storesHolds(context.api.version) ? context.tables.live.get({ pool }) : undefined;
   return live?.target === 0 ? undefined : live;
 }
 

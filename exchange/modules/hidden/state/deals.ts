@@ -4,6 +4,7 @@ import { fromHex, toHex } from "../../../../types/bytes.ts";
 import type { HiddenInput } from "../api.ts";
 import { addAmount, addPoints, isPoint, splitCiphertext, subtractPoints } from "../crypto/commitments.ts";
 import type { BandStatement, DealSide, DealStatement } from "../crypto/statements.ts";
+import { storesHolds, takesOverWithoutIndex } from "../versions.ts";
 import { changeOf, decodePositions, type TakenPosition } from "../wire/lists.ts";
 import { offerSigningBytes } from "../wire/offer.ts";
 import { type Band, edgesOf, isNearEdge, LOT_GRAINS_LIMIT, PERCENT, takeoverPriceOf, type Valuation } from "../wire/terms.ts";
@@ -18,7 +19,6 @@ import {
   type HiddenContext,
   type HiddenError,
   holdOf,
-  isFirstVersion,
   type Member,
   type Outcome,
 } from "./context.ts";
@@ -86,7 +86,7 @@ export function take(context: HiddenContext, input: HiddenInput<"take">): Outcom
   const hold = holdOf(context, key.pool);
   if (hold?.isWindingUp === true) return "paused";
   // HO40: a generous price moves the taker's cash to another account, as a withdrawal would.
-  if (!pool.hasIndex && !isFirstVersion(context)) return "paused";
+  if (!pool.hasIndex && !takesOverWithoutIndex(context.api.version)) return "paused";
   // HO35: while v is held, a takeover is priced by the market.
   const valuation = { value: hold?.target ?? pool.value, lotValue: pool.lotValue };
   const positions = decodePositions(input.positions) ?? [];
@@ -132,7 +132,7 @@ function refusalOf(context: HiddenContext, { pool }: AccountKey, { position, val
   const edges = edgesOf(band);
   const worst = takeoverPriceOf(lots, edges, valuation);
   // HO34: in version 2, v may have passed the edge on the side where the position gains.
-  const best = isFirstVersion(context) ? edges : { low: 0, high: LOT_GRAINS_LIMIT };
+  const best = storesHolds(context.api.version) ? { low: 0, high: LOT_GRAINS_LIMIT } : edges;
   const [lowest, highest] = lots > 0 ? [worst, best.high] : [Math.max(0, best.low), worst];
   return price >= lowest && price <= highest ? undefined : "badPrice";
 }

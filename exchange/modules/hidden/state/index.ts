@@ -2,14 +2,16 @@
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../../types/modules/dispute_time.ts";
+import { isFirstVersion } from "../../../../types/modules/version_numbers.ts";
 import { hidden } from "../api.ts";
 import { keepLivePools } from "../earlier/migration.ts";
+import { hasMidpointPools, storesHolds } from "../versions.ts";
 import { parsePoolList } from "../wire/pool_list.ts";
 import { POOL_ACCOUNTS_PRICED } from "../wire/terms.ts";
 import { close, deposit, payVenue, withdraw } from "./accounts.ts";
 import { advanceAuction, order, settleAuction } from "./auctions.ts";
 import { noteOpenedSize } from "./bands.ts";
-import { type AccountKey, entryOf, type HiddenContext, isFirstVersion, NOBODY, ONLY } from "./context.ts";
+import { type AccountKey, entryOf, type HiddenContext, NOBODY, ONLY } from "./context.ts";
 import { deal, renew, take } from "./deals.ts";
 import { createDuties, freeSequenceOf } from "./duties.ts";
 import { fundsOf } from "./funds.ts";
@@ -23,8 +25,9 @@ export const state: ModuleState = { ...implement(hidden, handlersOf), verifyProo
 function handlersOf(context: HiddenContext): Handlers<typeof hidden> {
   const { tables, parameters } = context;
   const listed = parsePoolList(parameters.pools);
-  if (isFirstVersion(context) && listed.some(({ feed }) => feed !== undefined)) throw new RangeError("pools: a feed needs version 2");
-  if (!isFirstVersion(context))
+  if (!hasMidpointPools(context.api.version) && listed.some(({ feed }) => feed !== undefined))
+    throw new RangeError("pools: a feed needs version 2");
+  if (hasMidpointPools(context.api.version))
     context.oracles.addUser((feed) => livePoolsOf(context).some(({ pool }) => tables.live.get({ pool })?.feed === feed));
   const useAmounts = (key: AccountKey, amounts: number[]): void =>
     key.owner === NOBODY ? settleAuction(context, key.pool, amounts) : noteOpenedSize(context, key, amounts[0] ?? 0);
@@ -58,7 +61,7 @@ function handlersOf(context: HiddenContext): Handlers<typeof hidden> {
     queries: queriesOf(context),
     callbacks: { hubPins: { isMarketPinned: (market: number) => livePoolsOf(context).some((pool) => pool.market === market) } },
     activate({ fromVersion, previous }) {
-      if (fromVersion === 1 && !isFirstVersion(context)) keepLivePools(context, previous.live);
+      if (isFirstVersion(fromVersion) && storesHolds(context.api.version)) keepLivePools(context, previous.live);
       const keys = tables.keys.get(ONLY);
       // A later plan's list is another one, and its pools open beside those that are live.
       if (keys !== undefined) tables.keys.put(ONLY, { ...keys, listed: 0 });

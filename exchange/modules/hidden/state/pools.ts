@@ -4,6 +4,7 @@ import { MARKET_STATES, type Market } from "../../../../types/markets/terms.ts";
 import { disputeTimeOf } from "../../../../types/modules/dispute_time.ts";
 import { finalPriceOf, STATUS } from "../../margin/state/service.ts";
 import type { BandRecord, HiddenInput, HoldRecord, PoolRecord } from "../api.ts";
+import { storesHolds } from "../versions.ts";
 import type { ListedPool } from "../wire/pool_list.ts";
 import {
   COLLECT_MS,
@@ -30,7 +31,6 @@ import {
   type HiddenContext,
   type HiddenError,
   holdOf,
-  isFirstVersion,
   NO_FEED,
   NOT_HELD,
   ONLY,
@@ -176,15 +176,15 @@ export function advanceValue(
   const nowMs = disputeTimeOf(tables.clock);
   const isHeld = value !== target;
   // HO34: in version 2 a step to the next edge does not begin the period again.
-  const isSameHold = before.isHeld && (value === before.value || !isFirstVersion(context));
+  const isSameHold = before.isHeld && (value === before.value || storesHolds(context.api.version));
   const heldSinceMs = !isHeld ? 0 : isSameHold ? before.heldSinceMs : nowMs;
   const isReleased = before.isHeld && value !== before.value;
   const graceUntilMs = isReleased ? nowMs + GRACE_MS : nowMs < before.graceUntilMs ? before.graceUntilMs : 0;
   tables.pools.put({ pool: number }, { ...before, ...valuation, hasIndex: mark.hasIndex, isHeld, heldSinceMs, graceUntilMs });
   const isLate = !isKept && (mark.hasIndex || !needsIndex) && nowMs - heldSinceMs >= parameters.patienceMs;
   const isOver = isHeld && (isLate || mark.isFinal);
-  if (isOver && isFirstVersion(context)) return retire(context, number, "heldAtEdge");
-  if (!isFirstVersion(context) && (isHeld || hold !== undefined)) putHold(context, number, { target: isHeld ? target : 0, isOver });
+  if (isOver && !storesHolds(context.api.version)) return retire(context, number, "heldAtEdge");
+  if (storesHolds(context.api.version) && (isHeld || hold !== undefined)) putHold(context, number, { target: isHeld ? target : 0, isOver });
   if (mark.isFinal && !isHeld) return retire(context, number, "noValue");
   if (isOver || graceUntilMs > 0) return;
   for (const { key, value: band } of bands) {
@@ -195,7 +195,7 @@ export function advanceValue(
 /** HO34: an opened position is solvent wherever it gains, so only its other edge stops v. */
 function bindingEdgesOf(context: HiddenContext, band: BandRecord): Edges {
   const { low, high } = edgesOf(band);
-  if (band.lots === 0 || isFirstVersion(context)) return { low, high };
+  if (band.lots === 0 || !storesHolds(context.api.version)) return { low, high };
   return band.isShort ? { low: 0, high } : { low, high: LOT_GRAINS_LIMIT };
 }
 

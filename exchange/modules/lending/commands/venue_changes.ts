@@ -2,6 +2,7 @@
 
 import { succeeded } from "../../../../command/sdk/client.ts";
 import { formatPercent } from "../../../../types/assets/units.ts";
+import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import { formatGrains } from "../../../client/catalog.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
@@ -13,7 +14,7 @@ type Terms = Readonly<Record<"market" | "feed" | "haircutPpm" | "capUnits", numb
 export const compare: changes.Compare = async (context) => {
   const { module, chain, version } = context;
   const own = changes.compareParameters(context, { ignored: ["collateral"] });
-  if (version === 0) return own;
+  if (!isActiveVersion(version)) return own;
   const present: readonly Terms[] = succeeded(await chain.client.use(lending).lending.collateral({})).value?.assets ?? [];
   const wanted = parseCollateralList(lending.parameters.decode(module.planned.parameters, 0)?.collateral ?? "");
   const listed = wanted.flatMap(({ feed, ...rest }): changes.Difference[] => {

@@ -21,6 +21,7 @@ import { decimalOf, isZero, type MarketName, MarketsContext, type OfSubaccount, 
 import { notPerpetual } from "../../../client/markets/orders.ts";
 import { margin as api } from "../api.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";
+import { hasSegregation, SEGREGATION_VERSION } from "../versions.ts";
 import { type TriggerPlacement, triggerCallOf } from "./calls.ts";
 import { FOR_PLACING } from "./earlier_chains.ts";
 import { PendingEntries } from "./pending_entries.ts";
@@ -226,7 +227,8 @@ export class MarginContext extends MarketsContext {
     const all: OwnedAccount[] = [];
     for (let { from } = range; ; ) {
       const answer = await this.module.ownerAccounts({ owner, from }, how);
-      if (!answer.ok && (await this.version({ ...how, sufficient: 3 })) < 3) return this.#firstAccountOf(owner);
+      if (!answer.ok && !hasSegregation(await this.version({ ...how, sufficient: SEGREGATION_VERSION })))
+        return this.#firstAccountOf(owner);
       const page = orThrow(answer, { what: "The margin accounts could not be read" }).value;
       all.push(...(page?.accounts ?? []));
       if (page === undefined || page.next <= from || page.next > (range.to ?? page.next)) return all;

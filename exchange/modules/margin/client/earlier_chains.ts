@@ -2,19 +2,13 @@
  *  persistent triggers and no brackets, so clients keep a bracket together by its ids (X235). It is pure. */
 
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
+import { AMENDING_VERSION, TRIGGER_OPTIONS_VERSION } from "../versions.ts";
 import type { Entry, Placed, StoredTrigger, Terms } from "./order_terms.ts";
 import { BRACKET_ID_FIRST, bracketIdsOf } from "./terms.ts";
 
 /** Options of `moduleVersion`. Only the change of a trigger is worth a request to learn of version 3 at once. */
-export const FOR_PLACING = { sufficient: 2 };
-export const FOR_AMENDING = { sufficient: 3 };
-
-export const canAmendTriggers = (version: number): boolean => version >= 3;
-
-export const canCancelAllTriggers = (version: number): boolean => version >= 3;
-
-/** Whether a trigger can persist, follow its position or be an exit. */
-export const hasTriggerOptions = (version: number): boolean => version >= 2;
+export const FOR_PLACING = { sufficient: TRIGGER_OPTIONS_VERSION };
+export const FOR_AMENDING = { sufficient: AMENDING_VERSION };
 
 /** Whether a trigger may belong to a bracket that the chain does not know. Such a trigger outlives an upgrade. */
 export const mayBeUnlinkedExit = ({ id, isExit, isReduceOnly, followsPosition }: StoredTrigger): boolean =>

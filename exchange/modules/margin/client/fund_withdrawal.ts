@@ -9,6 +9,7 @@ import { oracles } from "../../oracles/api.ts";
 import { FEEDS_MAX } from "../../oracles/wire/feeds.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { margin } from "../api.ts";
+import { lacksFundPayments } from "../versions.ts";
 import type { MarginContext } from "./context.ts";
 import { READ } from "./reads.ts";
 
@@ -25,7 +26,7 @@ export async function withdrawFund(context: MarginContext, request: FundWithdraw
   checkKeys(request, ["feed", "asset", ...SEND_KEYS], 'withdrawFund({ feed: "BTC/USD" })');
   const { feed: name, asset: assetName, ...how } = request;
   const { client, module } = context;
-  if ((await context.version()) === 1) throw inputError("This needs version 2 of margin. See: sealstone upgrade plan --latest");
+  if (lacksFundPayments(await context.version())) throw inputError("This needs version 2 of margin. See: sealstone upgrade plan --latest");
   const symbol = String(name).trim().toUpperCase();
   const feeds = await numbersOf(context, symbol);
   if (feeds.length === 0) throw inputError(`There has been no feed ${symbol}. Name the contract by its feed, such as BTC/USD.`);

@@ -6,12 +6,14 @@ import type { EventMethod } from "../../../../client/modules/interface.ts";
 import { moduleVersion } from "../../../../client/modules/versions.ts";
 import type { Fields } from "../../../../types/modules/declaration.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
+import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import { PAGE_COUNT_MAX } from "../../../../types/rpc/module_routes.ts";
 import { HEIGHT_MAX } from "../../../../types/rpc/values.ts";
 import { findMarket, formatGrains, type MarketInfo, parsePrice, type TradedAsset } from "../../../client/catalog.ts";
 import { decimalOf, wholeNumberOf } from "../../../client/markets/context.ts";
 import { HISTORY_PAGE_MAX } from "../../../types/markets/history_routes.ts";
 import { lending } from "../../lending/api.ts";
+import { lacksSeizureEvents } from "../../lending/versions.ts";
 import { margin } from "../api.ts";
 import { allFillsRoute } from "../wire/history_routes.ts";
 import type { MarginContext } from "./context.ts";
@@ -137,12 +139,12 @@ async function fillEntriesOf({ client }: MarginContext, heights: Heights, { mark
 
 async function collateralEntriesOf({ client }: MarginContext, heights: Heights, valuation: Valuation): Promise<readonly Entry[]> {
   const version = await moduleVersion(client, lending);
-  if (version === 0) return [];
+  if (!isActiveVersion(version)) return [];
   const { events } = client.use(lending).lending;
   const sales = (await eventsBetween(events.collateralSold, heights)).filter(({ market }) => valuation.markets.has(market));
   const seizures = (await eventsBetween(events.collateralSeized, heights)).filter(({ asset }) => asset === valuation.quote.asset);
   const keyOf = (event: MarginAccountId & { readonly height: number }): string => `${nameOf(event)} ${event.height}`;
-  const seized = Map.groupBy(version === 1 ? [] : await eventsBetween(events.holdingSeized, heights), keyOf);
+  const seized = Map.groupBy(lacksSeizureEvents(version) ? [] : await eventsBetween(events.holdingSeized, heights), keyOf);
   return [
     ...sales.map((sale) => collateralEntryOf(sale, [sale], valuation)),
     ...seizures.map((seizure) => collateralEntryOf(seizure, seized.get(keyOf(seizure)) ?? [], valuation)),

@@ -7,6 +7,7 @@ import { type Catalog, findMarket } from "../../../client/catalog.ts";
 import { onFailure, URGENT } from "../../../client/markets/cancel.ts";
 import { withRetry } from "../../../client/markets/retry.ts";
 import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/views.ts";
+import { hasSegregation, SEGREGATION_VERSION } from "../versions.ts";
 import type { MarginContext, OfAnyAccount, OfMarginAccount, OwnedAccount } from "./context.ts";
 import * as reads from "./reads.ts";
 import { purposeOfSubaccount, subaccountFor, subaccountsBesideFirst } from "./subaccounts.ts";
@@ -105,7 +106,7 @@ async function resultsOf(sent: ReadonlyMap<number, Promise<Sent>>, retry: Client
 
 /** The owner's accounts that products have to themselves, also for a market that was listed a moment ago. Throws if a read fails. */
 export async function accountsBesideFirst(context: MarginContext, owner: AccountId, how?: ReadOptions): Promise<readonly OwnedAccount[]> {
-  if ((await context.version({ ...how, sufficient: 3 })) < 3) return [];
+  if (!hasSegregation(await context.version({ ...how, sufficient: SEGREGATION_VERSION }))) return [];
   const listed = await context
     .accountsOf(owner, { from: subaccountFor("options", []) }, how)
     .catch((error: unknown) => (error instanceof ClientError && error.reason === "moduleInactive" ? [] : Promise.reject(error)));

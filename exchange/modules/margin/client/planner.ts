@@ -6,8 +6,9 @@ import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { cancelOrder, placeOrder } from "../../../client/market_operations.ts";
 import { isReduction } from "../../../client/markets/reduction.ts";
 import { margin } from "../api.ts";
+import { canAmendTriggers, canCancelAllTriggers, hasTriggerOptions } from "../versions.ts";
 import { triggerCallOf } from "./calls.ts";
-import { canAmendTriggers, canCancelAllTriggers, hasTriggerOptions, mayLookUnused, withCoverKept } from "./earlier_chains.ts";
+import { mayLookUnused, withCoverKept } from "./earlier_chains.ts";
 import { exitsOf, resizedLotsOf } from "./exits.ts";
 import {
   type Cancellable,

@@ -6,9 +6,10 @@ import { moduleVersion } from "../../../../client/modules/versions.ts";
 import { notSent } from "../../../client/markets/funding.ts";
 import { provenOrder } from "../../../client/markets/proven_order.ts";
 import { margin } from "../api.ts";
+import { hasTriggerOptions } from "../versions.ts";
 import { chosenOptionsOf } from "../wire/trigger_options.ts";
 import type { MarginContext } from "./context.ts";
-import { FOR_PLACING, hasTriggerOptions } from "./earlier_chains.ts";
+import { FOR_PLACING } from "./earlier_chains.ts";
 import { isWaitingTrigger, type Placed, placedOfOrder, placedOfTrigger, type StoredTrigger, storedTriggerOf } from "./order_terms.ts";
 import type { MarginAccountId } from "./views.ts";
 

@@ -9,6 +9,7 @@ import { governAll } from "../../venue/client/govern.ts";
 import type { AnnounceResult } from "../../venue/client/index.ts";
 import { readState } from "../../venue/client/views.ts";
 import { margin } from "../api.ts";
+import { lacksFundPayments, storesRepayments } from "../versions.ts";
 import { decodePayments, encodePayments, PAYMENTS_MAX, type Payment } from "../wire/repayments.ts";
 import { grainsOf, type MarginContext, subaccountOf } from "./context.ts";
 import { type LossesView, type LossQuery, readLosses } from "./losses.ts";
@@ -54,7 +55,8 @@ export function repaymentsClientOf(context: MarginContext): RepaymentsClient {
         'repay({ market: "BTC-PERP", payments: [{ owner, subaccount, amount }] })',
       );
       const { market: name, payments: given, allowRepaid, ...how } = request;
-      if ((await context.version()) === 1) throw inputError("A repayment needs version 2 of margin. Bring the chain up to date first.");
+      if (lacksFundPayments(await context.version()))
+        throw inputError("A repayment needs version 2 of margin. Bring the chain up to date first.");
       const { market, quote, symbol, repayable } = await fundOf(name);
       const payments = await paymentsOf(context, given, quote);
       // The announcements come first, so that one which runs meanwhile is found as paid.
@@ -103,7 +105,7 @@ async function unpaidOf(
   { quote, allowRepaid }: Comparison,
 ): Promise<ReadonlySet<Payment>> {
   const unpaid = new Set(payments);
-  if ((await context.version()) < 5) {
+  if (!storesRepayments(await context.version())) {
     if (allowRepaid === true || payments.length === 0 || !(await hasRepaid(context, quote))) return unpaid;
     throw inputError(
       "A fund has repaid before, and this version of margin does not record whom, so the rows cannot be compared. " +

@@ -6,6 +6,7 @@ import { modulesRoute } from "../../../../types/rpc/module_routes.ts";
 import { SEND_KEYS } from "../../../client/markets/context.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { readState } from "../../venue/client/views.ts";
+import { SEGREGATION_VERSION } from "../versions.ts";
 import type { MarginKind } from "../wire/query_outputs.ts";
 import type { MarginContext } from "./context.ts";
 import { READ } from "./reads.ts";
@@ -55,7 +56,7 @@ export function segregationClientOf(context: MarginContext): SegregationClient {
 export async function requireUpgrades(context: MarginContext, what: string, optionsVersion = 0): Promise<void> {
   const [{ revision = 0 }, marginVersion] = await Promise.all([
     context.client.read((rpc) => rpc.status()),
-    context.version({ sufficient: 3 }),
+    context.version({ sufficient: SEGREGATION_VERSION }),
   ]);
   const missing = findMissingUpgrade({ revision, marginVersion, optionsVersion });
   if (missing !== undefined) throw inputError(`${what} needs ${missing}. See \`sealstone upgrade plan --latest\`.`);

@@ -1,7 +1,9 @@
 /** X463: what a switch to segregated margin needs and does, for the SDK and for the comparison of a venue file. It is pure. */
 
+import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import { changesOf, LATEST_REVISION } from "../../../../types/revisions.ts";
 import type { ModulesResponse } from "../../../../types/rpc/module_routes.ts";
+import { hasSegregation, optionsAllowSegregation } from "../versions.ts";
 import { TRANSITION_DAYS_MAX } from "../wire/contracts.ts";
 
 /** By its name, since margin does not depend on that module. */
@@ -12,9 +14,9 @@ export const optionsVersionIn = ({ modules }: Pick<ModulesResponse, "modules">):
 export function findMissingUpgrade(chain: Readonly<Record<"revision" | "marginVersion" | "optionsVersion", number>>): string | undefined {
   const missing = [
     ...(changesOf(Math.min(chain.revision, LATEST_REVISION)).segregatedMargin ? [] : ["revision 3"]),
-    ...(chain.marginVersion >= 3 ? [] : ["version 3 of margin"]),
+    ...(hasSegregation(chain.marginVersion) ? [] : ["version 3 of margin"]),
     // An earlier version could list no further series.
-    ...(chain.optionsVersion === 0 || chain.optionsVersion >= 3 ? [] : ["version 3 of options"]),
+    ...(!isActiveVersion(chain.optionsVersion) || optionsAllowSegregation(chain.optionsVersion) ? [] : ["version 3 of options"]),
   ];
   return missing.length === 0 ? undefined : missing.join(" and ");
 }

@@ -5,6 +5,7 @@ import * as changes from "../../../command/sdk/venue_changes.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { margin } from "../api.ts";
 import { settlementOf, tickChangeOf } from "../client/delisting.ts";
+import { lacksSettleAt } from "../versions.ts";
 
 type Listed = Parameters<typeof tickChangeOf>[0];
 
@@ -13,7 +14,7 @@ export function settingTick(
   contract: Listed,
   { tick, lot, feedDecimals }: { readonly tick: string; readonly lot: string; readonly feedDecimals: number },
 ): changes.Remedy {
-  if (changes.versionOf(chain, margin) === 1)
+  if (lacksSettleAt(changes.versionOf(chain, margin)))
     return changes.fixed('a contract keeps its tick until "upgrade plan --latest" has raised margin');
   return unlessRefused(() => {
     const input = tickChangeOf(contract, { tick, lot });

@@ -6,6 +6,7 @@ import { bytesEqual } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { FeeLevel } from "../../../../types/markets/parameters.ts";
 import { revision } from "../../../../types/modules/revision.ts";
+import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import { changesOf, LATEST_REVISION } from "../../../../types/revisions.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { type Announced, announcementOf } from "../../../types/venue/announcement.ts";
@@ -21,7 +22,7 @@ const textOf = ({ takerPpm, makerPpm }: FeeLevel): string => `taker ${formatPerc
 export async function compareTiers(chain: changes.RunningChain, wanted: readonly FeeLevel[]): Promise<readonly changes.Difference[]> {
   const quote = chain.catalog.traded.find(({ asset, unit }) => asset === chain.catalog.feeAsset && unit > 0);
   const hasRule = changesOf(Math.min(changes.versionOf(chain, revision), LATEST_REVISION)).derivativeFeeTiers;
-  if (quote === undefined || !hasRule || changes.versionOf(chain, margin) === 0) {
+  if (quote === undefined || !hasRule || !isActiveVersion(changes.versionOf(chain, margin))) {
     const remedy = changes.later(hasRule ? "the perpetuals must be active first" : "the chain must have revision 1 first");
     return wanted.length === 0 ? [] : [{ sign: "+", key: "perpetuals.feeTiers", text: wanted.map(textOf).join("; "), remedy }];
   }

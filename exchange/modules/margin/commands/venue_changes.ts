@@ -1,6 +1,7 @@
 /** UP15: compares the section `perpetuals` of a venue file with a chain. */
 
 import { digitsOf, formatPercent, formatUnits, parseDecimal, parseUnits } from "../../../../types/assets/units.ts";
+import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import { formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { announcementOf, venueAnnouncementOf, venueOperationOf } from "../../../types/venue/announcement.ts";
@@ -50,9 +51,9 @@ export const compare: changes.Compare = async ({ module, chain, version }) => {
       },
     ];
     if (quote === undefined) return added(changes.later("the markets must admit its asset first"));
-    if (feed === undefined && changes.versionOf(chain, oracles) > 0) return added(changes.later("its feed must open first"));
+    if (feed === undefined && isActiveVersion(changes.versionOf(chain, oracles))) return added(changes.later("its feed must open first"));
     if (feed !== undefined && feed.jumpPpm > initialPpm) return added(JUMP_FIRST);
-    if (version > 0 && feed !== undefined)
+    if (isActiveVersion(version) && feed !== undefined)
       return added((isIsolated ? awaitingUpgrade(chain, 0) : undefined) ?? opening(wanted, { feed, quote }));
     planned.push({
       feed: symbol,
@@ -72,12 +73,12 @@ export const compare: changes.Compare = async ({ module, chain, version }) => {
   const kind = details.margin === "segregated" && { margin: details.margin };
   return {
     differences: [
-      ...(version === 0 ? [] : await compareMargin(chain, details)),
+      ...(isActiveVersion(version) ? await compareMargin(chain, details) : []),
       ...listed,
       ...removed,
       ...(await compareTiers(chain, tiers)),
     ],
-    planned: version === 0 ? { contracts: planned, taker, maker, rebate, ...kind } : undefined,
+    planned: isActiveVersion(version) ? undefined : { contracts: planned, taker, maker, rebate, ...kind },
   };
 };
 

@@ -10,6 +10,7 @@ import type { ModuleEvent } from "../../../../types/modules/event.ts";
 import { TRIGGERED_ORDER_ID_FIRST } from "../../../types/markets/history_routes.ts";
 import { rankOfTrigger, type TriggerFields } from "../../../types/markets/trigger_change.ts";
 import { margin } from "../api.ts";
+import { hasTriggerEvents } from "../versions.ts";
 import { activeMarginOf } from "./block_notes.ts";
 
 /** A block's events `triggerUpdated`, one after the other. */
@@ -88,7 +89,7 @@ export class TriggerLog {
     if (height === this.#last) return;
     this.#recent.clear();
     this.#recentBytes = 0;
-    this.#first = (activeMarginOf(this.#ledger)?.api.version ?? 0) < 3 ? 1 : height + 1;
+    this.#first = hasTriggerEvents(activeMarginOf(this.#ledger)?.api.version ?? 0) ? height + 1 : 1;
     this.#last = height;
   }
 

@@ -4,6 +4,7 @@ import { writeInteger } from "../../../../ledger/bank/amounts.ts";
 import { TRIGGER_CHANGES, TRIGGER_ENDS, type TriggerChange, type TriggerEnd } from "../../../types/markets/trigger_change.ts";
 import { CLOSE_REASONS, margin } from "../api.ts";
 import { TRIGGER_EVENT_WORK } from "../limits.ts";
+import { hasTriggerEvents } from "../versions.ts";
 import type { Account, Trigger } from "./records.ts";
 import { wordsOf } from "./row.ts";
 import type { Store } from "./store.ts";
@@ -67,7 +68,7 @@ export function emitTriggerUpdated(
   change: TriggerChange["change"],
   why?: TriggerEnd,
 ): void {
-  if (context.api.version < 3) return;
+  if (!hasTriggerEvents(context.api.version)) return;
   context.work.block.count(TRIGGER_EVENT_WORK);
   context.tables.accounts.readKey((accounts[trigger.slot] as Account).entry, updated, 0);
   updatedBytes[UPDATED_BYTE.change] = TRIGGER_CHANGES.indexOf(change);

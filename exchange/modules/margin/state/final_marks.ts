@@ -1,6 +1,7 @@
 /** The last move of a settling contract's mark, and the range from which the venue may choose it (X275). */
 
 import { MARKET_STATES } from "../../../../types/markets/terms.ts";
+import { hasContractStates } from "../versions.ts";
 import { type Contract, type NewPrice, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 
@@ -25,7 +26,7 @@ export function finalPriceOf(store: Store, market: number): Price | undefined {
 export function noteMark(store: Store, contract: Contract): void {
   const { api, markets } = store.context;
   if (contract.state.finalMark !== 0) endFinalMove(store, contract);
-  else if (api.version > 1 && markets.stateOf(contract.market) !== MARKET_STATES.cancelsOnly) widenRange(store, contract);
+  else if (hasContractStates(api.version) && markets.stateOf(contract.market) !== MARKET_STATES.cancelsOnly) widenRange(store, contract);
 }
 
 function endFinalMove(store: Store, contract: Contract): void {

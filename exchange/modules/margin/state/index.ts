@@ -1,10 +1,12 @@
 /** Connects the margin module to the kernel and to the markets (SPEC.md). */
 
 import { implement, type ModuleState, type WorkBounds } from "../../../../ledger/modules/interface.ts";
+import { isFirstVersion } from "../../../../types/modules/version_numbers.ts";
 import { margin } from "../api.ts";
 import { MigratingTables } from "../earlier/migration.ts";
 import { Version1Tables } from "../earlier/version_1.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
+import { hasSideTables, hasTriggerOptions } from "../versions.ts";
 import { mustWait } from "./announcements.ts";
 import { beginBlock } from "./begin_block.ts";
 import { createClearing } from "./clearing.ts";
@@ -54,7 +56,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
       fullness: { accounts: () => ({ used: context.tables.accounts.count, max: limits.accountsMax }) },
       migrate({ fromVersion }) {
         store.rebuild();
-        if (fromVersion === 1) migration?.begin();
+        if (isFirstVersion(fromVersion)) migration?.begin();
         store.flush();
       },
       activate() {
@@ -70,7 +72,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
         migration?.step();
         beginBlock(store);
       },
-      ...(context.api.version > 1 && { endBlock: () => cutExitsOfEndedEntries(store) }),
+      ...(hasTriggerOptions(context.api.version) && { endBlock: () => cutExitsOfEndedEntries(store) }),
       work: WORK,
     };
   });
@@ -80,7 +82,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
 function storeOf(context: MarginContext, limits: MarginLimits): Store {
   const running = (context.runningService?.() as MarginService | undefined)?.store;
   const openTables = (store: RowEditor): SideTables =>
-    context.api.version === 1 ? new Version1Tables(store) : new MigratingTables(store, running?.sideTables);
+    hasSideTables(context.api.version) ? new MigratingTables(store, running?.sideTables) : new Version1Tables(store);
   running?.continueWith(context, () => openTables(running));
   return running ?? new Store(context, limits, openTables);
 }

@@ -4,6 +4,7 @@ import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
 import { parseDecimal, parseSteps, stepOfDecimals } from "../../../../types/assets/units.ts";
 import type { margin } from "../api.ts";
 import { CAPS_MAX, FUNDS_MAX, HELD_MAX, LOT_VALUE_MAX } from "../limits.ts";
+import { hasSegregation } from "../versions.ts";
 import * as bounds from "../wire/contracts.ts";
 import { addCash, amountOf, changeHeld } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
@@ -22,7 +23,8 @@ export function openListed(store: Store): void {
   const { contracts, takerPpm, makerPpm, rebatePpm } = parameters;
   const fees = { takerPpm, makerPpm, rebatePpm };
   for (const { feed: symbol, asset, lot, tick, initialPpm, capUnits, isIsolated } of bounds.parseContractList(contracts)) {
-    if (isIsolated && api.version < 3) throw new Error(`margin cannot isolate ${symbol} before version 3; raise it in the same plan`);
+    if (isIsolated && !hasSegregation(api.version))
+      throw new Error(`margin cannot isolate ${symbol} before version 3; raise it in the same plan`);
     const feed = oracles.feedOf(symbol);
     const decimals = oracles.feed(feed)?.decimals;
     if (decimals === undefined) throw new Error(`margin: no feed has the symbol ${symbol}; list it in the parameters of the oracles`);

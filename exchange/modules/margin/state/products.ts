@@ -1,6 +1,7 @@
 /** What may share an account (X421 to X424). A loss can spread only among the things in one account, so these rules keep it with those
  *  who chose that product. Nothing here changes the state. */
 
+import { storesProducts } from "../versions.ts";
 import { PRODUCTS, type Product } from "../wire/query_outputs.ts";
 import type { Account, Contract } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -39,7 +40,7 @@ export function mayPost(store: Store, account: Account): boolean {
  *  idle backstop away from all the others. */
 export function offeredGroupOf(store: Store, account: Account): number {
   const held = heldGroupOf(store, account);
-  if (held !== undefined || store.context.api.version < 4) return held ?? SHARED_GROUP;
+  if (held !== undefined || !storesProducts(store.context.api.version)) return held ?? SHARED_GROUP;
   // In words: `setBackstop` asks this for every offer, and its gas does not cover a key in text for each.
   const { offerProducts } = store.context.tables;
   const entry = store.keys.entryIn(offerProducts, account);

@@ -3,6 +3,7 @@
 import { sha256 } from "../../../../crypto/hashes.ts";
 import type { ValuesOf } from "../../../../ledger/modules/interface.ts";
 import type { margin } from "../api.ts";
+import { storesRepayments } from "../versions.ts";
 import { decodePayments, LIST_DIGEST_BYTES, PAID_LISTS_BYTES, REPAYMENT_PERIOD_MS } from "../wire/repayments.ts";
 import { addCash } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
@@ -41,7 +42,7 @@ export function repayFromFund(store: Store, contract: Contract, input: ValuesOf<
   addCash(store, fund, -total);
   for (const { account, payment } of payments) {
     addCash(store, account, payment.grains);
-    if (api.version >= 5) tables.repayments.put(payment, { market: contract.market });
+    if (storesRepayments(api.version)) tables.repayments.put(payment, { market: contract.market });
     emit.repaid({ ...payment, market: contract.market });
   }
   return "ok";

@@ -5,6 +5,7 @@ import type { ValuesOf, WordTable } from "../../../../ledger/modules/interface.t
 import type { Undoable } from "../../../../ledger/tables/undo_log.ts";
 import { MARKET_STATES } from "../../../../types/markets/terms.ts";
 import type { MarginLimits } from "../limits.ts";
+import { hasContractStates, storesProducts } from "../versions.ts";
 import type { ContractState } from "../wire/contract_state.ts";
 import { Cache } from "./cache.ts";
 import type { MarginContext } from "./context.ts";
@@ -147,7 +148,7 @@ export class Store extends Cache implements Undoable {
   changeState(contract: Contract, changed: Partial<ContractState>): void {
     const { api, tables } = this.context;
     const isSame = Object.entries(changed).every(([name, value]) => contract.state[name as keyof ContractState] === value);
-    if (isSame || api.version === 1) return;
+    if (isSame || !hasContractStates(api.version)) return;
     this.editContract(contract);
     contract.state = { ...contract.state, ...changed };
     tables.contractStates.put({ market: contract.market }, contract.state);
@@ -255,7 +256,7 @@ export class Store extends Cache implements Undoable {
     undo.saveAction(this, KIND.account, account.slot);
     if (grains === 0) {
       tables.offers.delete(this.keyOf(account));
-      if (this.offers.delete(account.slot) && this.context.api.version >= 4) tables.offerProducts.delete(this.keyOf(account));
+      if (this.offers.delete(account.slot) && storesProducts(this.context.api.version)) tables.offerProducts.delete(this.keyOf(account));
     } else {
       tables.offers.put(this.keyOf(account), { grains });
       this.offers.set(account.slot, grains);
@@ -265,7 +266,7 @@ export class Store extends Cache implements Undoable {
   /** Stores the product of a removed position, so that the offer still covers it while the account holds nothing (X424). */
   #keepOfferedProduct({ account, contract: { isCovered, perpetual, fundSlot, rules } }: Position): void {
     const { api, tables } = this.context;
-    if (api.version < 4) return;
+    if (!storesProducts(api.version)) return;
     if (isCovered || !perpetual.isIsolated) tables.offerProducts.delete(this.keyOf(account));
     else tables.offerProducts.put(this.keyOf(account), { fundSlot, isSeries: rules !== undefined });
   }

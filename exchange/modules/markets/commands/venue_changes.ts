@@ -5,6 +5,7 @@ import { fetchAs } from "../../../../command/sdk/node_option.ts";
 import { formatPercent, InputError, trimZeros } from "../../../../types/assets/units.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { Admission, FeeLevel } from "../../../../types/markets/parameters.ts";
+import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import { formatGrains, type MarketInfo } from "../../../client/catalog.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { encodeFeeLevels, formatFeeLevel } from "../../../types/markets/fee_levels.ts";
@@ -13,6 +14,7 @@ import { marketsRoute } from "../../../types/markets/routes.ts";
 import { announcementOf, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
 import { venue as venueApi } from "../../../types/venue/venue.ts";
 import { findTickObstacle, spotTickInputOf } from "../../venue/client/terms.ts";
+import { canChangeTerms } from "../../venue/versions.ts";
 import { announcedAdmissionsOf } from "../../venue/wire/description.ts";
 import { STATE_WORDS } from "./text.ts";
 import type { SpotDetails, SpotMarket } from "./venue_section.ts";
@@ -27,7 +29,7 @@ const AFTER_PLAN = changes.later("the plan must activate the markets first");
 export const compare: changes.Compare = async ({ venue, module, chain, version }) => {
   const details = module.details as SpotDetails;
   const wanted = details.parameters;
-  const present = version === 0 ? wanted : { ...wanted, ...(await fetchAs(chain, "markets", marketsRoute.response)) };
+  const present = isActiveVersion(version) ? { ...wanted, ...(await fetchAs(chain, "markets", marketsRoute.response)) } : wanted;
   const { venue: account = wanted.venue, subaccountFee = 0n, orderUnitsMin = 0, bandPpm = 0, feeLevels } = present;
   const pairs = {
     priceBand: [formatPercent(bandPpm), formatPercent(wanted.bandPpm)],
@@ -41,7 +43,7 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
     ...(account === wanted.venue ? [] : changes.changedOf("spot", { account: accounts }, await settingAccount(chain, wanted.venue))),
     ...changes.changedOf("spot", { fees: [tiersText(feeLevels), tiersText(wanted.feeLevels)] }, settingFees(chain, wanted.feeLevels)),
     ...changes.changedOf("spot", pairs, NEVER),
-    ...listed.map((each) => (version === 0 ? { ...each, remedy: AFTER_PLAN } : each)),
+    ...listed.map((each) => (isActiveVersion(version) ? each : { ...each, remedy: AFTER_PLAN })),
     ...(await closedOf(details, chain)),
   ];
   // UP11: a plan that upgrades the markets repeats the chain's parameters.
@@ -102,7 +104,7 @@ async function compareMarket(wanted: SpotMarket, listing: Listing): Promise<Diff
     return [{ sign: "+", key, text: `tick ${tick}, lot ${lot}`, remedy: unlessFixed(() => opening(wanted, listing)) }];
   const { chain } = listing;
   const reopening = reopeningOf(present, key);
-  if (changed.length === 0 || changes.versionOf(chain, venueApi) < 2) return [...changed, ...reopening];
+  if (changed.length === 0 || !canChangeTerms(changes.versionOf(chain, venueApi))) return [...changed, ...reopening];
   const remedy = reopening.length > 0 ? changes.later("the market must open first") : await settingTick(chain, present, wanted);
   return [...changed.map((each) => ({ ...each, remedy, caution: NEW_MARKET })), ...reopening];
 }
@@ -164,7 +166,7 @@ async function closedOf({ markets }: SpotDetails, chain: changes.RunningChain): 
   // Collateral is still sold in its own market when a second one has taken the symbol.
   const relied: MarketInfo[] = [];
   for (const each of catalog.markets.filter((market) => !kept.includes(market) && markets.some((wanted) => isOf(wanted, market))))
-    if (changes.versionOf(chain, venueApi) >= 2 && (await findTickObstacle(chain.client, each)) !== undefined) relied.push(each);
+    if (canChangeTerms(changes.versionOf(chain, venueApi)) && (await findTickObstacle(chain.client, each)) !== undefined) relied.push(each);
   return catalog.markets
     .filter((each) => each.isContract !== true && each.state !== "cancelsOnly" && !kept.includes(each) && !relied.includes(each))
     .map((each) => ({

@@ -6,6 +6,7 @@ import { absent, failureResponse, notFound } from "../../../../node/rpc/http/err
 import { type HandlerResult, type ServedRoute, serve } from "../../../../node/rpc/http/serve.ts";
 import { Height } from "../../../../types/ids.ts";
 import { HUB } from "../../../../types/markets/root_limits.ts";
+import { isLaterVersion } from "../../../../types/modules/version_numbers.ts";
 import type { InputOf, Route } from "../../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../../types/rpc/values.ts";
 import { subaccountProofCodec } from "../../../types/markets/market_proof.ts";
@@ -127,7 +128,7 @@ function listMarkets({ reader, timeMs }: CurrentMarkets, height: Height, core: M
     markets,
     assets,
     feeLevels,
-    version: reader.version > 1 ? reader.version : undefined,
+    version: isLaterVersion(reader.version) ? reader.version : undefined,
     venue,
     orderUnitsMin,
     subaccountFee,

@@ -2,6 +2,7 @@
 
 import { readInteger, writeInteger } from "../../../../ledger/bank/amounts.ts";
 import { MARKET_STATES } from "../../../../types/markets/terms.ts";
+import { followsRevisions } from "../../../../types/markets/versions.ts";
 import { HALT_GRACE_MS, HALT_MS } from "../limits.ts";
 import { MARKET, MARKETS_META } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
@@ -13,7 +14,7 @@ export const isHalt = ({ gapMs, heartbeatMs }: Readonly<Record<"gapMs" | "heartb
 /** Call between the transactions and matching, while the book is that of the last block. */
 export function startGrace(state: MarketsState, timeMs: number): void {
   const { markets, book } = state;
-  if (state.version === 1 || !state.changes.spotGrace) return;
+  if (!followsRevisions(state.version) || !state.changes.spotGrace) return;
   for (let market = 1; market <= markets.count; market++) {
     const hasOrders = book.countOf(market, false) + book.countOf(market, true) > 0;
     if (!hasOrders || state.isContract(market) || markets.get(market, MARKET.state) !== MARKET_STATES.open) continue;
@@ -35,7 +36,7 @@ export function stopEndOf(state: MarketsState, { untilMs, timeMs }: Readonly<Rec
 
 /** Call before anything else of the first block after a halt. `lastMs` is the time of the block before. */
 export function stopDeadlineTime(state: MarketsState, { lastMs, timeMs }: Readonly<Record<"lastMs" | "timeMs", number>>): void {
-  if (state.version === 1 || !state.changes.deadlinesOutlastHalts) return;
+  if (!followsRevisions(state.version) || !state.changes.deadlinesOutlastHalts) return;
   const { words } = state.meta;
   writeInteger(words, MARKETS_META.haltedMs, deadlineTimeAt(state, lastMs));
   // A whole second, so that all blocks of one second agree on which checkpoints have run (X160).

@@ -15,6 +15,7 @@ import {
   type Subaccount,
   type SubaccountId,
 } from "../../../../types/markets/terms.ts";
+import { reportsConditions } from "../../../../types/markets/versions.ts";
 import type { Agent, MarketConditions, MarketsReader, OpenOrder, OrderFlags } from "../../../types/markets/markets.ts";
 import { deadlineOf, heightIn, timeIn } from "./dead_mans_switch.ts";
 import { AGENT, HOLDING, MARKET, MARKET_ASSET, ORDER, SUBACCOUNT } from "./market_layout.ts";
@@ -127,7 +128,8 @@ export function createMarketsReader(state: MarketsState, book: OrderBook): Marke
       ),
     markets: () => slotsOf(markets.count).map(describeMarket),
     market: (market) => (isMarket(market) ? describeMarket(market) : undefined),
-    conditions: ({ market, timeMs }) => (isMarket(market) && state.version > 1 ? conditionsOf(state, market, timeMs) : undefined),
+    conditions: ({ market, timeMs }) =>
+      isMarket(market) && reportsConditions(state.version) ? conditionsOf(state, market, timeMs) : undefined,
     halts: () => [...state.halts],
     book: ({ market, depth }): Book | undefined =>
       isMarket(market) ? { market, bids: levelsOf(market, false, depth), asks: levelsOf(market, true, depth) } : undefined,

@@ -5,6 +5,7 @@ import { readInteger, writeInteger } from "../../../../ledger/bank/amounts.ts";
 import { NodeList } from "../../../../ledger/tables/hash_batch.ts";
 import { assert } from "../../../../types/assert.ts";
 import { MARKET_STATES } from "../../../../types/markets/terms.ts";
+import { checksSteps, hasAuctions } from "../../../../types/markets/versions.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { MarketAuction } from "./auction.ts";
 import type { EventLog } from "./event_log.ts";
@@ -41,7 +42,7 @@ export class MarketRunner {
   /** Whether a market needs a step although it has no new order: its auction is due, or its clearing may send orders. */
   isDue(market: number): boolean {
     const { markets, version } = this.#state;
-    if (version === 1 || markets.get(market, MARKET.state) !== MARKET_STATES.open) return false;
+    if (!hasAuctions(version) || markets.get(market, MARKET.state) !== MARKET_STATES.open) return false;
     const atMs = markets.getInteger(market, MARKET.auctionAtMs);
     return (atMs !== 0 && atMs <= this.#step.timeMs) || this.#state.isContract(market);
   }
@@ -59,7 +60,7 @@ export class MarketRunner {
 
   #runChecked(market: number, newOrders: NewOrders): void {
     const { version, undo, meta } = this.#state;
-    if (version === 1) return this.#match(market, newOrders);
+    if (!checksSteps(version)) return this.#match(market, newOrders);
     const arrived = [newOrders.makers, newOrders.sealed, newOrders.unencrypted].map(({ items, count }) => items.slice(0, count));
     const before = {
       capacity: this.#step.capacity.copy(),

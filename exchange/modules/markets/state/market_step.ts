@@ -6,6 +6,7 @@ import { ID_WORDS } from "../../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
 import { assert } from "../../../../types/assert.ts";
 import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import { hasDust, hasPriceBands } from "../../../../types/markets/versions.ts";
 import { EVENT_TAKERS, GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { VOLUME_WORK } from "../limits.ts";
 import { Capacity } from "./capacity.ts";
@@ -100,7 +101,7 @@ export class MarketStep {
   finish(): void {
     const { holdings, markets, feeSubaccount, version } = this.state;
     this.listener.end();
-    if (version > 1) this.#prices.store(markets, this.market, this.timeMs);
+    if (hasPriceBands(version)) this.#prices.store(markets, this.market, this.timeMs);
     if (this.#earned === 0) return;
     assert(this.#earned > 0, "X27: a taker's fee covers what its maker gets");
     holdings.change(holdings.open(feeSubaccount, markets.get(this.market, MARKET.quote)), this.#earned, 0);
@@ -147,7 +148,7 @@ export class MarketStep {
 
   /** X73: whether an order is below the minimum notional at this price. Version 1 has no dust. */
   isDust(order: number, price: number): boolean {
-    if (this.state.version === 1 || hasNoMinimumNotional(this.flagsOf(order))) return false;
+    if (!hasDust(this.state.version) || hasNoMinimumNotional(this.flagsOf(order))) return false;
     return this.isBelowMinimumNotional(price, this.sizeOf(order));
   }
 
@@ -273,7 +274,7 @@ export class MarketStep {
     holdings.change(records.get(buyer, ORDER.base), size * this.#lot, 0);
     holdings.change(records.get(seller, ORDER.base), 0, -size * this.#lot);
     holdings.change(sellerQuote, notional - sellerFee, 0);
-    if (version > 1) this.#prices.add(price, size);
+    if (hasPriceBands(version)) this.#prices.add(price, size);
     if (trade.isUnrewarded || (taker === "auction" && this.haveOneOwner(buyer, seller))) return;
     holdings.addVolume(buyerQuote, this.#period, notional);
     holdings.addVolume(sellerQuote, this.#period, notional);

@@ -12,6 +12,7 @@ import type { UndoLog } from "../../../../ledger/tables/undo_log.ts";
 import type { NonceStore } from "../../../../ledger/transactions/nonce_store.ts";
 import { type BlockShare, UNBOUNDED_BLOCK } from "../../../../ledger/work/interface.ts";
 import type { MarketParameters } from "../../../../types/markets/parameters.ts";
+import { defersCancels, followsRevisions, recordsFirstHeight } from "../../../../types/markets/versions.ts";
 import { type Changes, changesOf } from "../../../../types/revisions.ts";
 import { isCancellableId, type MarketHalt, ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import { LISTENER_WORK, MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
@@ -160,12 +161,12 @@ export class MarketsState {
 
   /** X76, X132: whether `cancelAll` may be deferred. */
   get hasDeferredCancels(): boolean {
-    return this.version > 1 || this.changes.boundedTrading;
+    return defersCancels(this.version) || this.changes.boundedTrading;
   }
 
   /** Whether an order can be reduced and keep its sequence number (X238). */
   get hasReductions(): boolean {
-    return this.version > 1 && this.changes.reductionsKeepPriority;
+    return followsRevisions(this.version) && this.changes.reductionsKeepPriority;
   }
 
   /** X253: what the fill listener adds to the work of a trade. The number may be that of no market. */
@@ -176,7 +177,7 @@ export class MarketsState {
 
   /** X236: whether `cancel` may name this id. */
   mayCancelId(id: number): boolean {
-    return id < ORDER_ID_MAX || (this.version > 1 && this.changes.restingTriggers && isCancellableId(id));
+    return id < ORDER_ID_MAX || (followsRevisions(this.version) && this.changes.restingTriggers && isCancellableId(id));
   }
 
   /** Whether the table of holdings is so full that a new one costs a fee (X134). */
@@ -223,7 +224,7 @@ export class MarketsState {
 
   /** X78: events from this height on mean this subaccount by its slot. No event has the height 0, which stands for "unknown". */
   noteOpening(subaccount: number, height: number): void {
-    if (this.version > 1) this.subaccounts.setInteger(subaccount, SUBACCOUNT.fromHeight, Math.max(1, height));
+    if (recordsFirstHeight(this.version)) this.subaccounts.setInteger(subaccount, SUBACCOUNT.fromHeight, Math.max(1, height));
   }
 
   isContract(market: number): boolean {

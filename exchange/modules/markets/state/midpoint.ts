@@ -2,6 +2,7 @@
 
 import type { NodeList } from "../../../../ledger/tables/hash_batch.ts";
 import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import { hasMidpointByDepth } from "../../../../types/markets/versions.ts";
 import { lotsBetterThan } from "../earlier/midpoint.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import type { OrderBook } from "./order_book.ts";
@@ -17,7 +18,7 @@ export interface Midpoint {
 export function findMidpoint(step: MarketStep, sealed: NodeList): Midpoint | undefined {
   if (sealed.count < 2) return undefined;
   const { book, market } = step;
-  const isByDepth = step.state.version > 1;
+  const isByDepth = hasMidpointByDepth(step.state.version);
   const bid = book.best(market, false);
   const ask = book.best(market, true);
   const buyers: number[] = [];

@@ -8,6 +8,7 @@ import type { TransactionReader } from "../../../../ledger/transactions/transact
 import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
 import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../../types/markets/terms.ts";
+import { sparesPassingOrders } from "../../../../types/markets/versions.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, QUOTE_LAYERS } from "../../../types/markets/markets.ts";
@@ -107,7 +108,9 @@ export class OrderExecutor {
     if (replaced !== 0) covered = this.#coveredLotsOrNegatedCode(options, price, size, orders.records.get(replaced, ORDER.size));
     if (covered <= 0) return covered === 0 ? CODES.freeTooLow : -covered;
     const neverRests = (mode & NEVER_RESTS) !== 0;
-    const full = closes ? terms.validateClosingCapacity() : terms.validateCapacity(1, version === 1 || !neverRests || terms.isInAuction);
+    const full = closes
+      ? terms.validateClosingCapacity()
+      : terms.validateCapacity(1, !sparesPassingOrders(version) || !neverRests || terms.isInAuction);
     if (full !== ok) return full;
     if (replaced !== 0) orders.end(replaced, GONE_REASONS.cancelled);
     const flags = neverRests && price !== limit ? options | ORDER_FLAG_CLAMPED : options;

@@ -4,6 +4,7 @@
 import { recordOffset } from "../../../../ledger/tables/record_table.ts";
 import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
 import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import { hasPriceBands, valuesOrdersByBook } from "../../../../types/markets/versions.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
 import { GRAINS_MAX, WAITING_ORDERS_MAX } from "../limits.ts";
 import { deadlineTimeAt } from "./grace.ts";
@@ -61,7 +62,7 @@ export class OrderTerms {
     this.quote = this.clearing === undefined ? holdings.find(subaccount, quote) : 0;
     this.#notionalMin = parameters.orderUnitsMin * unit;
     this.#previousAsk = book.best(market, true);
-    if (version === 1) return;
+    if (!hasPriceBands(version)) return;
     this.#previousBid = book.best(market, false);
     this.#notionalMax = subaccounts.getInteger(subaccount, SUBACCOUNT.orderUnitsMax) * unit || Number.POSITIVE_INFINITY;
     this.isInAuction = isInAuction(this.#state, market);
@@ -118,7 +119,7 @@ export class OrderTerms {
 
   /** X77: the limit with which an order is accepted. */
   clamp(flags: number, price: number): number {
-    return this.#state.version === 1 ? price : this.#band.clamp((flags & ORDER_OPTIONS.sell) !== 0, price);
+    return hasPriceBands(this.#state.version) ? this.#band.clamp((flags & ORDER_OPTIONS.sell) !== 0, price) : price;
   }
 
   /** X11, X73: an order far above the market is not valued at its own price, at which it would not trade. */
@@ -144,7 +145,7 @@ export class OrderTerms {
   #valuationPrice(flags: number, price: number): number {
     const isSell = (flags & ORDER_OPTIONS.sell) !== 0;
     const ask = this.#previousAsk;
-    if (this.#state.version === 1) return isSell && ask !== 0 ? Math.min(price, ask) : price;
+    if (!valuesOrdersByBook(this.#state.version)) return isSell && ask !== 0 ? Math.min(price, ask) : price;
     let valued = price;
     if (!this.isInAuction && isSell && (flags & MAKES) === 0) valued = Math.max(valued, this.#previousBid);
     if (!this.isInAuction && ask !== 0) valued = Math.min(valued, ask);

@@ -2,6 +2,7 @@
 
 import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
 import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
+import { hasQuoteNumbersByMarket } from "../../../../types/markets/versions.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { quoteOrderId } from "../../../types/markets/markets.ts";
@@ -40,8 +41,8 @@ export class QuoteLayers {
   replace({ layer, number, buy, sell }: Layer, timeMs: number): number {
     const { orders, subaccounts, holdings, quoteNumbers, limits, version } = this.#state;
     const { market, subaccount } = this.#terms;
-    if (version > 1 && number > quoteNumberMax(timeMs)) return CODES.quoteNumberAhead;
-    const record = version === 1 ? 0 : quoteNumbers.find(subaccount, market);
+    if (hasQuoteNumbersByMarket(version) && number > quoteNumberMax(timeMs)) return CODES.quoteNumberAhead;
+    const record = hasQuoteNumbersByMarket(version) ? quoteNumbers.find(subaccount, market) : 0;
     const minimum = quoteNumbers.minimum(subaccount, record);
     if (number < minimum) return CODES.quoteTooOld;
     const bid = this.#validateSide(buy);
@@ -52,7 +53,7 @@ export class QuoteLayers {
     const askSlot = orders.find(subaccount, bidId + 1);
     const full = this.#terms.validateCapacity((bidSlot === 0 && buy.size !== 0 ? 1 : 0) + (askSlot === 0 && sell.size !== 0 ? 1 : 0), true);
     if (full !== ok) return full;
-    if (version === 1) subaccounts.setInteger(subaccount, SUBACCOUNT.quoteNumber, number);
+    if (!hasQuoteNumbersByMarket(version)) subaccounts.setInteger(subaccount, SUBACCOUNT.quoteNumber, number);
     else if (number > minimum) {
       if (record === 0 && holdings.records.count + 3 > limits.holdingsMax) return CODES.noRoom;
       quoteNumbers.set(record === 0 ? quoteNumbers.add(subaccount) : record, number);

@@ -1,6 +1,7 @@
 /** X250, X251: an order that cannot trade leaves the book at its owner's cost. Each new order brings its own removal, and a taker for which
  *  the block cannot remove enough old ones waits in an auction. */
 
+import { followsRevisions } from "../../../../types/markets/versions.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { useCancels } from "../earlier/cancel_budget.ts";
 import { REFUSAL_WEIGHT_WORK } from "../limits.ts";
@@ -23,7 +24,8 @@ export function useRemoval({ state, capacity }: MarketStep, weight: number, take
 
 /** Whether a taker waits for an auction when the block lacks this kind of capacity. Otherwise it ends. */
 export function mayWait({ state }: MarketStep, flags: number, lacking: "removals" | "trades"): boolean {
-  if (!state.changes.prepaidRemovals || state.version === 1 || state.orders.records.count > 2 * state.limits.ordersMax) return false;
+  if (!state.changes.prepaidRemovals || !followsRevisions(state.version) || state.orders.records.count > 2 * state.limits.ordersMax)
+    return false;
   if ((flags & CLOSES) !== 0) return true;
   return lacking === "removals" && (flags & (ORDER_FLAGS.immediateOrCancel | ORDER_FLAGS.fillOrKill)) === 0;
 }

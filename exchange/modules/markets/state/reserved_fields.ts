@@ -1,6 +1,7 @@
 /** X19: the fields that each kind of operation uses. Any other bit must be zero, so that a later version can give it a meaning. */
 
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
+import { hasOrderOptions } from "../../../../types/markets/versions.ts";
 import { USAGES_IN_VERSION_1, USAGES_WITHOUT_REDUCTIONS } from "../earlier/reserved_fields.ts";
 import { FIELD } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
@@ -54,8 +55,11 @@ const RESERVED_WITHOUT_REDUCTIONS = reservedBits({ ...USAGES, ...USAGES_WITHOUT_
 const RESERVED_IN_VERSION_1 = reservedBits({ ...USAGES, ...USAGES_IN_VERSION_1 });
 
 export function hasReservedBits(words: Uint32Array, at: number, kind: number, state: MarketsState): boolean {
-  const reserved =
-    state.version === 1 ? RESERVED_IN_VERSION_1 : kind === KINDS.cancel && !state.hasReductions ? RESERVED_WITHOUT_REDUCTIONS : RESERVED;
+  const reserved = !hasOrderOptions(state.version)
+    ? RESERVED_IN_VERSION_1
+    : kind === KINDS.cancel && !state.hasReductions
+      ? RESERVED_WITHOUT_REDUCTIONS
+      : RESERVED;
   let bits = 0;
   for (let word = 0; word < WORDS; word++) bits |= (words[at + word] as number) & (reserved[kind * WORDS + word] as number);
   return bits !== 0;

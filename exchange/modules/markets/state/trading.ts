@@ -4,6 +4,7 @@
 import type { NodeList } from "../../../../ledger/tables/hash_batch.ts";
 import { ORDER_OPTIONS } from "../../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../../types/markets/terms.ts";
+import { grantsFreeTrades, hasPriceBands, slidesMakersLast } from "../../../../types/markets/versions.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { bandEdgeInVersion1 } from "../earlier/band.ts";
 import { PRICE_MAX } from "../limits.ts";
@@ -47,7 +48,7 @@ export class MarketTrading {
     const step = this.#step;
     const { clearing, market } = step;
     const state = step.state.markets.get(market, MARKET.state);
-    const slidesLast = step.state.version > 1;
+    const slidesLast = slidesMakersLast(step.state.version);
     step.listener.fill.previousBid = previousBid;
     step.listener.fill.previousAsk = previousAsk;
     if (clearing !== undefined && replaced.count > 0)
@@ -129,7 +130,7 @@ export class MarketTrading {
       const sellerAt = sellers[selling] as number;
       const buyer = sealed.items[buyerAt] as number;
       const seller = sealed.items[sellerAt] as number;
-      const needsCapacity = step.state.version === 1 || (isWeighted && !step.hasFreeTrades);
+      const needsCapacity = !grantsFreeTrades(step.state.version) || (isWeighted && !step.hasFreeTrades);
       if (step.haveOneOwner(buyer, seller)) step.drop(buyerAt < sellerAt ? buyer : seller, GONE_REASONS.sameOwner);
       else if (needsCapacity && step.capacity.tradesLeft === 0) return;
       else if (step.trade({ buyer, seller, price: midpoint.price, taker: "both" }) || isWeighted) {
@@ -167,14 +168,14 @@ export class MarketTrading {
       if (reason !== undefined) return step.drop(order, reason);
     }
     const isForced = (flags & ORDER_FLAGS.forced) !== 0;
-    let isFree = step.state.version > 1 && !isForced;
+    let isFree = grantsFreeTrades(step.state.version) && !isForced;
     isFree &&= step.hasFreeTrades;
     let band = 0;
     let refusal = 0;
     while (step.isNewTaker(order)) {
       const best = book.best(market, !isSell);
       if (best === 0 || !isWithin(isSell, best, limit)) return this.#restOrEnd(order);
-      if (band === 0) band = step.state.version > 1 ? limit : bandEdgeInVersion1(step.state, best, isSell);
+      if (band === 0) band = hasPriceBands(step.state.version) ? limit : bandEdgeInVersion1(step.state, best, isSell);
       if (!isWithin(isSell, best, band)) return step.drop(order, GONE_REASONS.band);
       const resting = book.first(market, !isSell, best);
       const reason = this.#whyNoTrade(order, resting);
@@ -227,7 +228,11 @@ export class MarketTrading {
     const { fillOrKillOrdersMax, fillOrKillOrdersMin } = state.limits;
     const scansMax = capacity.failedScansLeft > 0 ? fillOrKillOrdersMax : fillOrKillOrdersMin;
     const { trades, scans } = this.#tradesToFill(order, scansMax);
-    if (trades !== undefined && trades <= capacity.tradesLeft + (state.version > 1 ? 1 : 0) && scans - trades <= capacity.cancelsLeft) {
+    if (
+      trades !== undefined &&
+      trades <= capacity.tradesLeft + (grantsFreeTrades(state.version) ? 1 : 0) &&
+      scans - trades <= capacity.cancelsLeft
+    ) {
       const reason = this.#step.listener.isOn ? this.#whyRefused(order) : undefined;
       if (reason !== undefined) capacity.failedScansLeft -= scans;
       return reason;
@@ -270,7 +275,7 @@ export class MarketTrading {
     const isSell = step.isSell(order);
     const limit = step.priceOf(order);
     let price = book.best(market, !isSell);
-    const band = step.state.version > 1 ? limit : bandEdgeInVersion1(step.state, price, isSell);
+    const band = hasPriceBands(step.state.version) ? limit : bandEdgeInVersion1(step.state, price, isSell);
     let missing = step.sizeOf(order);
     let scans = 0;
     let trades = 0;

@@ -4,6 +4,7 @@ import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import type { Announced } from "../../../types/venue/announcement.ts";
 import { type Contract, isInterrupted, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
 import { DAY_MS } from "../limits.ts";
+import { hasCeilings } from "../versions.ts";
 import {
   CEILING_MARKS,
   decodeWords,
@@ -97,7 +98,7 @@ function ceilingOf(
   const listed = tables.ceilings.get(key)?.ceiling;
   if (listed !== undefined) return (named ?? listed) === listed ? listed : "badCeiling";
   // X446: an expiry from before the switch only runs off, and earlier versions cannot store a ceiling.
-  if (tables.surfaces.has(key) || api.version < 3) return "badExpiry";
+  if (tables.surfaces.has(key) || !hasCeilings(api.version)) return "badExpiry";
   const ceiling = named ?? CEILING_MARKS * price.mark;
   return ceiling > price.mark && ceiling <= STRIKE_MARKS_MAX * price.mark && isInRange(ceiling, listing) ? ceiling : "badCeiling";
 }

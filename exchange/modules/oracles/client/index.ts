@@ -12,6 +12,7 @@ import { meantHint } from "../../../../types/near.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
 import { type Governed, govern, governChange } from "../../venue/client/govern.ts";
 import { oracles as api } from "../api.ts";
+import { canRemoveFeeds } from "../versions.ts";
 import { encodePrices, FAR_JUMP, FEED_SYMBOL_RULE, HOLD_SECONDS_MAX, isFeedSymbol, PRICE_LIMIT, splitPrices } from "../wire/feeds.ts";
 import { checkDecimals, type FeedChange, setFeedInputOf } from "./feed_change.ts";
 
@@ -113,7 +114,7 @@ export const oracles: ClientExtension<"oracles", OraclesClient> = {
         return governed;
       },
       async removeFeed(given, options = {}) {
-        if ((await moduleVersion(client, api)) < 2)
+        if (!canRemoveFeeds(await moduleVersion(client, api)))
           throw inputError("This needs version 2 of oracles. See: sealstone upgrade plan --latest");
         const { symbol, feed: number } = await proveFeed(raw, symbolOf(given));
         if (orThrow(await raw.isInUse({ feed: number }), FEEDS).value?.isSo) throw inputError(api.errors.feedInUse.advice);

@@ -2,21 +2,25 @@
 
 import { succeeded } from "../../../../command/sdk/client.ts";
 import { formatPercent } from "../../../../types/assets/units.ts";
+import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { KeyError } from "../../../venue_file/mistakes.ts";
 import type { VenueModule } from "../../../venue_file/venue.ts";
 import { margin } from "../../margin/api.ts";
 import { oracles } from "../api.ts";
+import { hasFixedDecimals } from "../versions.ts";
 import { canShiftPrice, encodeReporters } from "../wire/feeds.ts";
 import type { FeedsDetails } from "./venue_section.ts";
 
 export async function feedsOf(chain: changes.RunningChain) {
-  return changes.versionOf(chain, oracles) === 0 ? [] : (succeeded(await chain.client.use(oracles).oracles.feeds({})).value?.feeds ?? []);
+  return isActiveVersion(changes.versionOf(chain, oracles))
+    ? (succeeded(await chain.client.use(oracles).oracles.feeds({})).value?.feeds ?? [])
+    : [];
 }
 
 export async function contractsOf(chain: changes.RunningChain) {
-  if (changes.versionOf(chain, margin) === 0) return [];
+  if (!isActiveVersion(changes.versionOf(chain, margin))) return [];
   return succeeded(await chain.client.use(margin).margin.contracts({})).value?.contracts ?? [];
 }
 
@@ -29,7 +33,7 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
     const feed = present.find((each) => each.symbol === symbol);
     const terms = { symbol, decimals: feed?.decimals ?? decimals, jumpPpm, reporters: encodeReporters(reporters) };
     const words = ["feed", "set", symbol, "--decimals", `${terms.decimals}`, "--jump-limit", jumpLimit, "--reporters", reporters.join(",")];
-    const setting = version === 0 ? changes.BY_PLAN : changes.announcing(words, announcementOf(oracles, "setFeed", terms));
+    const setting = isActiveVersion(version) ? changes.announcing(words, announcementOf(oracles, "setFeed", terms)) : changes.BY_PLAN;
     if (feed === undefined) return [{ sign: "+", key, text: `${decimals} decimals, jump limit ${jumpLimit}`, remedy: setting }];
     const isAbove = contracts.some((each) => each.symbol === symbol && each.initialPpm < jumpPpm);
     const pairs = {
@@ -51,7 +55,7 @@ export const compare: changes.Compare = async ({ venue, module, chain, version }
     reporters,
     feeds: feeds.map(({ symbol, decimals, jumpPpm }) => ({ symbol, decimals, jumpLimit: formatPercent(jumpPpm) })),
   };
-  const comparison = { differences: [...listed, ...removed], planned: version === 0 ? planned : undefined };
+  const comparison = { differences: [...listed, ...removed], planned: isActiveVersion(version) ? undefined : planned };
   const needed = removed.find(({ remedy }) => remedy.type === "later");
   if (needed === undefined) return { ...comparison, ...reportersOn(present, module) };
   return { ...comparison, whyFilesWait: `${needed.key} still needs its sources; put it back to change the others now` };
@@ -82,7 +86,7 @@ function settingDecimals(
   { symbol, price, decimals: before }: Awaited<ReturnType<typeof feedsOf>>[number],
   { decimals, version }: Readonly<Record<"decimals" | "version", number>>,
 ): changes.Remedy {
-  if (version === 1) return changes.fixed('a feed keeps its decimals until "upgrade plan --latest" has raised the oracles');
+  if (hasFixedDecimals(version)) return changes.fixed('a feed keeps its decimals until "upgrade plan --latest" has raised the oracles');
   if (!canShiftPrice(price, decimals - before)) return changes.fixed("its index would have fewer than 6 digits, or 2^48 steps");
   return changes.announcing(["feed", "decimals", symbol, `${decimals}`], announcementOf(oracles, "setDecimals", { symbol, decimals }));
 }

@@ -5,6 +5,7 @@ import { assert } from "../../../../types/assert.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import { oracles } from "../api.ts";
+import { hasFarJumps } from "../versions.ts";
 import * as limits from "../wire/feeds.ts";
 import { applyFarJumpRule, type FarJump, firstFarJumpOf } from "./far_jumps.ts";
 import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
@@ -133,7 +134,7 @@ function delayFarJump(
 ): Index {
   const { tables, block, changes, api, emit } = context;
   const { last, proposed } = move;
-  if (proposed.status === "stale" || !changes.farJumpsWait || api.version === 1) return proposed;
+  if (proposed.status === "stale" || !changes.farJumpsWait || !hasFarJumps(api.version)) return proposed;
   const stored = tables.farJumps.get({ feed });
   const second = { ...move, ratePpm: lowestBoundOf(context, feed), timeMs: block.timeMs, deadlineTimeMs: context.venue.deadlineTimeMs() };
   const { index, row } = applyFarJumpRule(stored ?? firstFarJumpOf(last.price), second);

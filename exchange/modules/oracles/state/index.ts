@@ -4,6 +4,7 @@
 import { decoded, decodedPriority, implement, type ModuleContext } from "../../../../ledger/modules/interface.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import { oracles } from "../api.ts";
+import { hasHolds } from "../versions.ts";
 import { decodePrices, FEEDS_MAX, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 import { setDecimals } from "./decimals.ts";
 import { convertPrice, latestOf, numbersOf } from "./feed_numbers.ts";
@@ -35,7 +36,7 @@ export const state = implement(oracles, (context: Context) => {
       for (let feed = 1; feed <= tables.terms.count; feed++) {
         if (isRemoved(tables, feed)) continue;
         // The read counts as work, which earlier revisions must not see.
-        if (context.changes.stopsOutlastHalts && context.api.version > 1) extendHold(context, feed);
+        if (context.changes.stopsOutlastHalts && hasHolds(context.api.version)) extendHold(context, feed);
         computeIndex(context, feed);
       }
     },

@@ -7,6 +7,7 @@ import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import type { HeldGrains, HoldingListener } from "../../markets/state/service.ts";
 import type { settlement } from "../api.ts";
 import { DIVIDEND_UNITS_MIN, RECORD_DAYS_MAX } from "../api.ts";
+import { canCapSupply } from "../versions.ts";
 import { type Context, count, DAY_MS, totalsOf } from "./context.ts";
 import { beginCount, isReserved, NOBODY, omitsHolders } from "./holders.ts";
 import { owe, payOrOwe, tryPay } from "./payments.ts";
@@ -36,7 +37,7 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
   return "ok";
 }
 
-const capsSupply = ({ changes, api }: Context): boolean => changes.dividendsPerShare && api.version >= 2;
+const capsSupply = ({ changes, api }: Context): boolean => changes.dividendsPerShare && canCapSupply(api.version);
 
 /** X53: the unit of an asset that was listed as a base is one whole, whatever that is worth. So a lot of it is enough. */
 function isLargeEnough(context: Context, { payAsset, amount }: Pick<Dividend, "payAsset" | "amount">): boolean {

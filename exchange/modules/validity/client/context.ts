@@ -12,6 +12,7 @@ import type { Signer } from "../../../../client/signer.ts";
 import { formatUnits, parseUnits } from "../../../../client/units.ts";
 import type { AccountId, ChainId } from "../../../../types/ids.ts";
 import type { TableApi } from "../../../../types/modules/declaration.ts";
+import { isFirstVersion } from "../../../../types/modules/version_numbers.ts";
 import { modulesRoute } from "../../../../types/rpc/module_routes.ts";
 import { type AccountRecord, validity as api, type RollupRecord, validityV1 } from "../api.ts";
 import { tagOf, unmaskBalance, viewKeyOf } from "../crypto/accounts.ts";
@@ -62,7 +63,7 @@ const firstVersions = new WeakMap<Client, Context["raw"]>();
 
 /** ZK19: the module's client for a version. That of version 1 lacks what version 2 has added. */
 export function rawOf({ client, raw }: Context, { version }: { readonly version: Version }): Context["raw"] {
-  if (version !== 1) return raw;
+  if (!isFirstVersion(version)) return raw;
   const first = firstVersions.get(client) ?? (client.use(validityV1).validity as unknown as Context["raw"]);
   firstVersions.set(client, first);
   return first;
@@ -74,7 +75,7 @@ export function versionOf({ client }: Context, options: ReadOptions): Promise<Ve
     const answer = await call(modulesRoute, {}, { signal: options.signal });
     // A node without modules: the next read says so.
     if (!answer.ok) return isNotFound(answer) || lacksRoute(answer) ? { ok: true, value: 1 } : answer;
-    return { ok: true, value: answer.value.modules.find(({ id }) => id === api.id)?.version === 1 ? 1 : LATEST_VERSION };
+    return { ok: true, value: isFirstVersion(answer.value.modules.find(({ id }) => id === api.id)?.version) ? 1 : LATEST_VERSION };
   }, options);
 }
 
@@ -86,7 +87,7 @@ export async function statusOf(context: Context, options: ReadOptions = {}) {
 }
 
 export const retiredRefusal = ({ version }: Pick<Rollup, "version">): ClientError =>
-  refusal("rollupRetired", (version === 1 ? validityV1 : api).errors.rollupRetired.advice);
+  refusal("rollupRetired", (isFirstVersion(version) ? validityV1 : api).errors.rollupRetired.advice);
 
 export async function findRollup(context: Context, { asset: name, rollup: number, signal }: RollupChoice): Promise<Rollup> {
   if (number !== undefined && !(Number.isInteger(number) && number > 0 && number < 2 ** 32))

@@ -3,6 +3,7 @@
 
 import { moduleVersion } from "../../../../client/modules/versions.ts";
 import { ADMIT_VERSION, admissionAsOpening } from "../earlier/wire_admissions.ts";
+import { hidesPayees, settlesWhenRetired } from "../versions.ts";
 import "../../../../client/codecs.ts";
 
 import type { ClientExtension } from "../../../../client/modules/client.ts";
@@ -125,7 +126,7 @@ export const privateTransfers: ClientExtension<"private", PrivateClient> = {
         checkKeys(request, [...CHOICE_KEYS, "store"], "operate({ rollup: 1, store: new Map() })");
         const rollup = await findRollup(context, request);
         if (rollup.operator !== signerOf(context).id) throw inputError(`The operator of rollup ${rollup.rollup} is ${rollup.operator}.`);
-        if (rollup.isRetired && rollup.version === 1) throw inputError(`The venue has retired rollup ${rollup.rollup}.`);
+        if (rollup.isRetired && !settlesWhenRetired(rollup.version)) throw inputError(`The venue has retired rollup ${rollup.rollup}.`);
         return createOperator(context, rollup, request.store);
       },
       deposit: (request) => deposit(context, request),
@@ -197,7 +198,7 @@ async function listRollups(context: Context, options: ReadOptions | undefined): 
       const sizes = { transfersMax: SHAPES[shape].places * SHAPES[shape].transfers, accounts: record.lastId, batches };
       const groups = {
         version,
-        groupSize: version === 1 ? 1 : SHAPES[shape].groupSize,
+        groupSize: hidesPayees(version) ? SHAPES[shape].groupSize : 1,
         unrelatedMax: unrelatedPaymentsOf({ shape, version }),
       };
       return { rollup, symbol: asset.symbol, operator, url, shape, isRetired, escrow: amountOf(asset, record.escrow), ...sizes, ...groups };

@@ -8,6 +8,7 @@ import { createRequestBodyReader } from "../../../../client/request_body.ts";
 import { proofIntervalOf } from "../api.ts";
 import { buildBatch } from "../crypto/batch_builder.ts";
 import type { CircuitValues } from "../crypto/circuit.ts";
+import { settlesWhenRetired } from "../versions.ts";
 import { encodeBatch } from "../wire/batch.ts";
 import { OPERATOR_PATH, type OperatorResponse, REQUEST_BYTES_MAX, requestSchema, responseSchema } from "../wire/operator.ts";
 import { type Context, type Rollup, rawOf, retiredRefusal, statusOf } from "./context.ts";
@@ -118,7 +119,7 @@ async function followChain(service: Service, { signal, onEvent }: OperatorRun) {
   const { book } = service;
   const { rollups, proofEveryMs, version, height: minHeight } = await statusOf(service, { signal });
   const record = rollups.find(({ rollup }) => rollup === book.scope.rollup);
-  if (record === undefined || (record.isRetired && version === 1)) throw retiredRefusal({ version });
+  if (record === undefined || (record.isRetired && !settlesWhenRetired(version))) throw retiredRefusal({ version });
   const dropped = book.follow({ version, isRetired: record.isRetired });
   if (dropped.length > 0) onEvent?.({ type: "dropped", accounts: dropped });
   const dueAtMs = record.triedAtMs + proofIntervalOf(proofEveryMs, record, () => rollups) + IDLE_MS;

@@ -7,6 +7,7 @@ import { publicKeyOf } from "../../../../client/rekey/present_key.ts";
 import { asciiBytes, toHex } from "../../../../types/bytes.ts";
 import { requestSigningBytes } from "../crypto/requests.ts";
 import { type HashedSheet, hashedTransferBatchOf, isSignedBy, isWellFormed, splitTransferBatches } from "../crypto/transfer_batches.ts";
+import { signsRequests } from "../versions.ts";
 import { hexOfElement, ZERO_HEX } from "../wire/elements.ts";
 import { OPERATOR_PATH, type OperatorRequest, type OperatorResponse, requestSchema, responseSchema } from "../wire/operator.ts";
 import { type Context, type OwnAccount, type RollupChoice, randomBytes, refusal, sign, signerOf } from "./context.ts";
@@ -57,7 +58,7 @@ export async function askOperator(
     return response;
   }
   const asked = { rollup: scope.rollup, id: scope.id, key: hexOfElement(key), payees, ...(sheet && { sheet }), ...(owners && { owners }) };
-  const response = await (scope.version === 1 ? post(asked) : postSigned(context, own, { asked, post, signal }));
+  const response = await (signsRequests(scope.version) ? postSigned(context, own, { asked, post, signal }) : post(asked));
   const sheets = response.sheets.filter((each) => isWellFormed(scope, each)).map((each) => hashedTransferBatchOf(scope, each));
   // The links from the proven state vouch for the settled ones.
   const { settled, pending } = splitTransferBatches(sheets, record.lastSheet);

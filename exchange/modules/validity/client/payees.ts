@@ -1,6 +1,7 @@
 /** The ids of a payment's payees. ZK22: from version 2 on, a node learns no more of a payee than the batch will show. */
 
 import type { AccountId } from "../../../../types/ids.ts";
+import { hidesPayees } from "../versions.ts";
 import { groupsOf, idsOfGroup } from "../wire/groups.ts";
 import { REFUSALS } from "../wire/operator.ts";
 import { SHAPES } from "../wire/shapes.ts";
@@ -16,7 +17,7 @@ export async function findPayees(
 ): Promise<ReadonlyMap<string, number | undefined>> {
   const { signal } = choice;
   if (owners.length === 0) return new Map();
-  if (rollup.version === 1)
+  if (!hidesPayees(rollup.version))
     return new Map(await Promise.all(owners.map(async (owner) => [owner, await findId(context, rollup, owner, signal)] as const)));
   // The operator will see the payees anyway. Its word is checked against all accounts of their groups.
   const { result, ids } = await askOperator(context, await findOwn(context, rollup, signal), { ...choice, owners });

@@ -7,6 +7,7 @@ import { ClientError, orThrow } from "../../../../client/modules/errors.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import type { Transfer } from "../crypto/accounts.ts";
 import { fitsBatch, type HashedSheet, hashedTransferBatchOf, spendingOf } from "../crypto/transfer_batches.ts";
+import { settlesWhenRetired } from "../versions.ts";
 import { SIGNATURE_BYTES, transferBatchSigningBytes } from "../wire/batch.ts";
 import { EXPIRY_MARGIN_MS, PAYMENTS_MAX, PENDING_MAX, REFUSALS, type TransferBatch } from "../wire/operator.ts";
 import { type Context, findOwn, type OwnAccount, READ, type Rollup, randomBytes, rawOf, refusal, retiredRefusal, sign } from "./context.ts";
@@ -42,7 +43,7 @@ const ATTEMPTS_MAX = 8;
 const POLL_MS = 500;
 
 export async function submit(context: Context, rollup: Rollup, addition: Addition, choice: OperatorChoice): Promise<PrivatePayment> {
-  if (rollup.isRetired && (rollup.version === 1 || addition.transfers.length > 0)) throw retiredRefusal(rollup);
+  if (rollup.isRetired && (!settlesWhenRetired(rollup.version) || addition.transfers.length > 0)) throw retiredRefusal(rollup);
   const id = toHex(randomBytes(32));
   const payees = [...new Set(addition.transfers.map(({ payee }) => payee))];
   const signed: HashedSheet[] = [];

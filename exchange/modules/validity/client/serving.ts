@@ -11,6 +11,7 @@ import type { AccountId } from "../../../../types/ids.ts";
 import type { AccountRecord } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";
 import { requestSigningBytes } from "../crypto/requests.ts";
+import { hidesPayees, signsRequests } from "../versions.ts";
 import { elementOfHex, isElement } from "../wire/elements.ts";
 import { groupsOf, idsOfGroup } from "../wire/groups.ts";
 import type { OperatorRequest, OperatorResponse, Refusal } from "../wire/operator.ts";
@@ -96,7 +97,7 @@ async function respond(serving: Serving, asked: OperatorRequest): Promise<Operat
 async function authenticate(serving: Serving, asked: OperatorRequest): Promise<Refusal | undefined> {
   const { book, challenges, identityOf, forKeys, keyOf } = serving;
   const { id, key, challenge, nonce, signature } = asked;
-  if (signature === undefined && book.scope.version !== 1) return "notSigned";
+  if (signature === undefined && signsRequests(book.scope.version)) return "notSigned";
   if (signature !== undefined && !challenges.holds(challenge, Date.now())) return "staleChallenge";
   const find = () => identityOf(id, { hasKnownKey: book.hasKey(id, key) });
   // A wallet's node may be ahead of ours by the block that has opened the account, and wallets of version 1 do not ask again.
@@ -134,8 +135,8 @@ async function readId(service: Service, owner: AccountRecord["owner"]): Promise<
 async function checkPayees(serving: Serving, payees: ReadonlySet<number>): Promise<Refusal | undefined> {
   const { version, shape: name } = serving.book.scope;
   const shape = SHAPES[name];
-  const ids = version === 1 ? [...payees] : groupsOf(shape, payees).flatMap((group) => idsOfGroup(shape, group));
-  if (version !== 1 && ids.length > shape.places) return "badSheet";
+  const ids = hidesPayees(version) ? groupsOf(shape, payees).flatMap((group) => idsOfGroup(shape, group)) : [...payees];
+  if (hidesPayees(version) && ids.length > shape.places) return "badSheet";
   const areOpen = await Promise.all(ids.map((id) => canBePaid(serving, id)));
   return ids.some((id, at) => payees.has(id) && !areOpen[at]) ? "payeeUnknown" : undefined;
 }

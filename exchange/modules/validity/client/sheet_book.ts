@@ -16,6 +16,7 @@ import {
   splitTransferBatches,
   type TransferBatchScope,
 } from "../crypto/transfer_batches.ts";
+import { commitsBalances } from "../versions.ts";
 import { elementOfHex, hexOfElement, isElement, numberOfBytes } from "../wire/elements.ts";
 import { groupsOf, idsOfGroup, placesFor } from "../wire/groups.ts";
 import { EXPIRY_MARGIN_MS, KEPT_MAX, PENDING_MAX, type Refusal, type TransferBatch, transferBatchSchema } from "../wire/operator.ts";
@@ -92,7 +93,9 @@ export class SheetBook {
 
   /** ZK19: the accounts that may have no commitment yet. */
   get uncommitted(): readonly number[] {
-    return this.#scope.version === 1 ? [] : [...this.#entries].flatMap(([id, { isCommitted }]) => (isCommitted === true ? [] : [id]));
+    return commitsBalances(this.#scope.version)
+      ? [...this.#entries].flatMap(([id, { isCommitted }]) => (isCommitted === true ? [] : [id]))
+      : [];
   }
 
   hasKey = (id: number, keyHex: string): boolean => this.#entries.get(id)?.key === elementOfHex(keyHex);
@@ -115,7 +118,7 @@ export class SheetBook {
   register(id: number, record: AccountRecord, keyHex: string): boolean {
     const key = elementOfHex(keyHex);
     if (!isElement(keyHex) || tagOf(key) !== record.tag) return false;
-    const isCommitted = this.#scope.version !== 1 && record.salt === 0n;
+    const isCommitted = commitsBalances(this.#scope.version) && record.salt === 0n;
     if (!this.hasKey(id, keyHex)) this.#save(id, { key, lastSheet: record.lastSheet, sheets: [], frozen: undefined, isCommitted });
     return true;
   }
@@ -208,7 +211,7 @@ export class SheetBook {
       const entry = this.#entries.get(id);
       if (entry === undefined) continue;
       if (sheet !== undefined) entry.lastSheet = (sheet as HashedSheet).link;
-      if (this.#scope.version !== 1 && entry.isCommitted !== true) this.#save(id, { ...entry, isCommitted: true });
+      if (commitsBalances(this.#scope.version) && entry.isCommitted !== true) this.#save(id, { ...entry, isCommitted: true });
       if (sheet === undefined) continue;
       this.#waiting.delete(id);
       if (this.#pending(id).length > 0) this.#waiting.set(id, nowMs);
@@ -223,7 +226,7 @@ export class SheetBook {
   /** What fills spare places, in its order. Accounts without a commitment come first (ZK19). */
   #cover(): Iterable<readonly number[]> {
     const [shape, ids, [payer = 0]] = [SHAPES[this.#scope.shape], [...this.#entries.keys()], this.#waiting.keys()];
-    if (this.#scope.version === 1) return sampleAccounts(ids);
+    if (!commitsBalances(this.#scope.version)) return sampleAccounts(ids);
     const { transfers = [], withdrawal = 0n } = this.#pending(payer)[0] ?? {};
     const payees = transfers.map(({ payee }) => payee);
     // ZK21: a withdrawal is public, so it must not show the cover of an empty payment. No group has the number ID_MAX.

@@ -8,6 +8,7 @@ import { idOf } from "../../../../client/modules/session.ts";
 import { checkKeyCounts } from "../../../../client/rekey/deposits.ts";
 import { blindingOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
 import { fitsBatch } from "../crypto/transfer_batches.ts";
+import { commitsBalances, hidesPayees } from "../versions.ts";
 import { hexOfElement, numberOfBytes, ZERO_HEX } from "../wire/elements.ts";
 import { AMOUNT_LIMIT, ID_MAX, SALT_BYTES, SHAPES } from "../wire/shapes.ts";
 import {
@@ -112,10 +113,9 @@ export async function transfersOf(
   operatorUrl?: string,
 ): Promise<Addition> {
   const shape = SHAPES[rollup.shape];
-  const whom =
-    rollup.version === 1
-      ? `at most ${shape.places - 1} other accounts`
-      : `payees in at most ${shape.places / shape.groupSize - 1} of the groups of ${shape.groupSize} ids, besides your own. Split it`;
+  const whom = hidesPayees(rollup.version)
+    ? `payees in at most ${shape.places / shape.groupSize - 1} of the groups of ${shape.groupSize} ids, besides your own. Split it`
+    : `at most ${shape.places - 1} other accounts`;
   const limit = `One payment has at most ${shape.transfers} transfers, to ${whom}.`;
   if (!Array.isArray(given as unknown) || given.length > shape.transfers) throw inputError(limit);
   const checked = given.map((transfer) => {
@@ -144,7 +144,7 @@ export async function exit(context: Context, request: RollupChoice & { readonly 
   const { rollup, asset } = found;
   const before = await findOwn(context, found, signal);
   if (!before.record.isExiting) {
-    if (found.version > 1 && (await needsKey(context, before, signal))) await askForCommitment(context, found, signal);
+    if (commitsBalances(found.version) && (await needsKey(context, before, signal))) await askForCommitment(context, found, signal);
     await client.send([rawOf(context, found).operations.exit({ rollup })], { signal });
   }
   const leaving = await findOwn(context, found, signal);
@@ -176,7 +176,7 @@ async function askForCommitment(context: Context, rollup: Rollup, signal: AbortS
 
 /** ZK16: only a proof that is as recent as the account's may say that it has no commitment. */
 async function needsKey({ raw }: Context, { scope, record, height }: OwnAccount, signal: AbortSignal | undefined): Promise<boolean> {
-  if (record.salt === 0n || scope.version === 1) return record.salt !== 0n;
+  if (record.salt === 0n || !commitsBalances(scope.version)) return record.salt !== 0n;
   const proven = await raw.commitments.prove({ rollup: scope.rollup, id: scope.id }, { minHeight: height, signal });
   return orThrow(proven, READ).value === undefined;
 }

@@ -6,6 +6,7 @@ import { clientOf, orFail, printable, sent, type TrustChoice, withTrustOptions }
 import { warn } from "../../../../command/sdk/outcome.ts";
 import { withSigner } from "../../../../command/sdk/sending.ts";
 import { resolveAccount } from "../../../../command/sdk/testnet_account.ts";
+import { isFirstVersion } from "../../../../types/modules/version_numbers.ts";
 import { reportGoverned } from "../../venue/commands/governed.ts";
 import { privateTransfers } from "../client/index.ts";
 import { SHAPE_NAMES, type ShapeName } from "../wire/shapes.ts";
@@ -52,6 +53,6 @@ async function show(options: TrustChoice & JsonChoice): Promise<void> {
   const table = formatTable([["Rollup", "Escrow", "Accounts", "Batches", "Shape", "Operator", "Address"], ...rows], { right: [1, 2, 3] });
   const text = rows.length === 0 ? "There is no private rollup. The venue opens one with: sealstone private create" : table;
   printResult({ rollups }, { json: options.json, text, pipe: "text" });
-  if (rollups[0]?.version === 1)
+  if (isFirstVersion(rollups[0]?.version))
     warn("version 1 of validity shows past balances in an exit, and payees who are paid repeatedly; upgrade it");
 }

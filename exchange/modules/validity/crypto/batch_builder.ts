@@ -2,6 +2,7 @@
  *  batch that overdraws or pays an account outside the batch gives values that the circuit refuses. */
 
 import type { AccountRecord } from "../api.ts";
+import { commitsBalances } from "../versions.ts";
 import type { SignedTerms } from "../wire/batch.ts";
 import { SHAPES } from "../wire/shapes.ts";
 import { blindingOf, commitmentOf, maskBalance, type TransferBatchSecrets, totalOf, unmaskBalance } from "./accounts.ts";
@@ -29,7 +30,7 @@ export function buildBatch(scope: RollupScope, given: readonly Member[]): BuiltB
   const places = members.map(({ id, account, key, newSalt: salt, sheet }): StatedPlace => {
     const spent = sheet === undefined ? 0n : totalOf(sheet.transfers) + sheet.withdrawal;
     const balance = unmaskBalance(key, account) + account.waiting - spent + totalOf(transfers.filter(({ payee }) => payee === id));
-    const commitment = scope.version === 1 ? undefined : commitmentOf({ balance, blinding: blindingOf({ key, salt }) });
+    const commitment = commitsBalances(scope.version) ? commitmentOf({ balance, blinding: blindingOf({ key, salt }) }) : undefined;
     return { id, account, value: maskBalance(balance, { key, salt }), salt, commitment, absorbed: account.waiting, sheet };
   });
   return { places, inputs: inputsOf(scope, places), secrets: secretsOf(SHAPES[scope.shape], members) };

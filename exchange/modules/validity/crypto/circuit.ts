@@ -1,6 +1,7 @@
 /** ZK7: the circuit of the validity rollup, written once over any arithmetic. o1js turns it into constraints, and `isSatisfied` runs it on
  *  plain numbers. Any change of `constrain`, also of its order, changes the verification keys (ZK1). */
 
+import { commitsBalances, settlesWhenRetired } from "../versions.ts";
 import { reduce } from "../wire/elements.ts";
 import { AMOUNT_BITS, BALANCE_BITS, type Circuit, ID_BITS, SHAPES, type Shape, TRANSFERS_PER_ELEMENT } from "../wire/shapes.ts";
 import { inverseOf, poseidon, poseidonPair } from "./poseidon.ts";
@@ -40,11 +41,11 @@ export const PURPOSES = { tag: 1n, mask: 2n, sheet: 3n, commitment: 4n } as cons
 
 /** The public inputs of a place, in their order. */
 export const placeInputsOf = ({ version }: Circuit): readonly (keyof PlaceInputs<never>)[] =>
-  version === 1 ? PLACE_INPUTS.slice(0, -2) : PLACE_INPUTS;
+  commitsBalances(version) ? PLACE_INPUTS : PLACE_INPUTS.slice(0, -2);
 
 /** The inputs of each place, from version 2 on whether the rollup is retired, and last the challenge z. */
 export const inputCountOf = (circuit: Circuit): number =>
-  SHAPES[circuit.shape].places * placeInputsOf(circuit).length + (circuit.version === 1 ? 1 : 2);
+  SHAPES[circuit.shape].places * placeInputsOf(circuit).length + (settlesWhenRetired(circuit.version) ? 2 : 1);
 /** For each place the view key, the transfer batch's salt, and each transfer's payee and amount. */
 export const secretCountOf = (shape: Shape): number => shape.places * (2 + 2 * shape.transfers);
 
@@ -59,7 +60,7 @@ export function constrain<F>(field: Arithmetic<F>, circuit: Circuit, values: Cir
     const transfers = Array.from({ length: shape.transfers }, () => ({ payee: nextSecret(), amount: nextSecret() }));
     field.requireEqual(field.hash(PURPOSES.tag, [key]), place.tag);
     field.requireEqual(hashTransferBatch(field, salt, transfers), place.sheet);
-    const [oldBalance, newBalance] = (circuit.version === 1 ? maskedBalances : committedBalances)(field, key, place);
+    const [oldBalance, newBalance] = (commitsBalances(circuit.version) ? committedBalances : maskedBalances)(field, key, place);
     field.requireWidth(newBalance, BALANCE_BITS);
     let credit = field.subtract(newBalance, oldBalance);
     for (const { payee, amount } of transfers) {
@@ -71,7 +72,7 @@ export function constrain<F>(field: Arithmetic<F>, circuit: Circuit, values: Cir
     credited = field.add(credited, field.divide(credit, field.subtract(z, place.id)));
   }
   field.requireEqual(paid, credited);
-  if (circuit.version === 1) return;
+  if (!settlesWhenRetired(circuit.version)) return;
   // ZK17: no amount is negative, so `paid` is zero only if all of them are.
   const isRetired = nextInput();
   field.requireEqual(field.multiply(isRetired, paid), field.constant(0n));

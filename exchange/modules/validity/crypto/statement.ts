@@ -4,6 +4,7 @@ import { sha512 } from "@noble/hashes/sha2.js";
 import { asciiBytes, concatBytes, fromHex } from "../../../../types/bytes.ts";
 import type { ChainId } from "../../../../types/ids.ts";
 import type { AccountRecord } from "../api.ts";
+import { commitsBalances, settlesWhenRetired } from "../versions.ts";
 import type { Place } from "../wire/batch.ts";
 import { bytesOfElement, elementOfHex, numberOfBytes, reduce } from "../wire/elements.ts";
 import { CIRCUITS, type Circuit, ELEMENT_BYTES, SHAPES, type Shape } from "../wire/shapes.ts";
@@ -38,7 +39,7 @@ const unusedPlaces = new Map<number, PlaceInputs<bigint>>();
 export function inputsOf(scope: RollupScope, places: readonly StatedPlace[]): readonly bigint[] {
   const [{ chainId, rollup, shape, version }, unused] = [scope, unusedPlaceOf(scope)];
   const all = Array.from({ length: SHAPES[shape].places }, (_, at) => (places[at] === undefined ? unused : inputsAt(places[at], unused)));
-  const retired = version === 1 ? [] : [scope.isRetired ? 1n : 0n];
+  const retired = settlesWhenRetired(version) ? [scope.isRetired ? 1n : 0n] : [];
   const inputs = [...all.flatMap((place) => placeInputsOf(scope).map((name) => place[name])), ...retired];
   const hashed = [BigInt(rollup), ...inputs].map(bytesOfElement);
   return [...inputs, reduce(numberOfBytes(sha512(concatBytes([asciiBytes(`sls/validity-z/${version}`), fromHex(chainId), ...hashed]))))];
@@ -73,7 +74,7 @@ function unusedPlaceOf(circuit: Circuit): PlaceInputs<bigint> {
   if (known !== undefined) return known;
   const [tag, sheet] = [elementOfHex(tagOf(0n)), elementOfHex(transferBatchHashOf(SHAPES[circuit.shape], EMPTY_TRANSFER_BATCH))];
   const [mask, blinding] = poseidonPair(PURPOSES.mask, [0n, 0n]);
-  const [newValue, commitment] = [circuit.version === 1 ? 0n : mask, elementOfHex(commitmentOf({ balance: 0n, blinding }))];
+  const [newValue, commitment] = [commitsBalances(circuit.version) ? mask : 0n, elementOfHex(commitmentOf({ balance: 0n, blinding }))];
   const place = { id: 0n, tag, oldValue: 0n, oldSalt: 0n, newValue, newSalt: 0n, sheet, isMasked: 0n, commitment };
   unusedPlaces.set(numberOf(circuit), place);
   return place;

@@ -6,8 +6,10 @@ import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../../client/dashboard/units.ts";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
 import { momentText, numberText, shortHash, spanText } from "../../../../client/dashboard/words.ts";
+import { isFirstVersion } from "../../../../types/modules/version_numbers.ts";
 import { t } from "../../../../types/schema/index.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
+import { hidesPayees } from "../versions.ts";
 import { unrelatedPaymentsOf } from "../wire/groups.ts";
 import { SHAPE_NAMES, SHAPES } from "../wire/shapes.ts";
 
@@ -33,7 +35,7 @@ export function Page({ node }: PageProps) {
   const status = useQuery(node, "validity/queries/status", STATUS.read);
   const catalog = useCatalog(node);
   const modules = useResponse(`${node}/v1/modules`, MODULES.read, EVERY_MS)?.modules;
-  const version = modules?.find(({ name }) => name === "validity")?.version === 1 ? 1 : 2;
+  const version = isFirstVersion(modules?.find(({ name }) => name === "validity")?.version) ? 1 : 2;
   const batches = useResponse(eventsUrl(node, "settled"), BATCHES.read, EVERY_MS)?.events ?? [];
   const moves = [
     ...useMoves(node, "deposited", "Deposit"),
@@ -54,9 +56,9 @@ export function Page({ node }: PageProps) {
           operator after {spanText(status.exitMs)}. <code>sealstone private balance</code> shows your own.
         </p>
         <p hidden={!modules}>
-          {version === 1
-            ? "This chain has version 1: an exit shows all past balances, and repeated payments show their payee. A plan can upgrade it."
-            : "A payee hides among the accounts of its group, and an exit shows only the last balance."}
+          {hidesPayees(version)
+            ? "A payee hides among the accounts of its group, and an exit shows only the last balance."
+            : "This chain has version 1: an exit shows all past balances, and repeated payments show their payee. A plan can upgrade it."}
         </p>
         {status.rollups.length === 0 && <p>The venue has admitted no rollup yet.</p>}
         <Table
@@ -65,7 +67,7 @@ export function Page({ node }: PageProps) {
             isRetired ? `${rollup}, retired` : rollup,
             amountText(asset, escrow),
             ...[lastId, count].map(numberText),
-            version === 1 ? "none" : `${SHAPES[shape].groupSize} ids`,
+            hidesPayees(version) ? `${SHAPES[shape].groupSize} ids` : "none",
             `${unrelatedPaymentsOf({ shape, version })} unrelated, up to ${numberText(SHAPES[shape].places * SHAPES[shape].transfers)}`,
             accountLink(operator),
           ])}

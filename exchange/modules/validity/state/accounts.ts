@@ -4,6 +4,7 @@ import { disputeTimeOf } from "../../../../types/modules/dispute_time.ts";
 import { PUBLIC_IDS } from "../api.ts";
 import { commitmentOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
 import { admissionsOf, earlierAdmissionIn } from "../earlier/admissions.ts";
+import { commitsBalances } from "../versions.ts";
 import { elementOfHex, isElement, ZERO_HEX } from "../wire/elements.ts";
 import { BALANCE_LIMIT, ID_MAX } from "../wire/shapes.ts";
 import { reserveId } from "./admissions.ts";
@@ -64,7 +65,7 @@ export function claim(context: Context, { rollup, key }: Input<"claim">) {
   const { id, account } = own;
   if (!isElement(key)) return "badElement";
   // ZK16: no program should work by publishing a key that it could keep.
-  if (versionOf(context) > 1 && context.tables.commitments.has({ rollup, id })) return "hasCommitment";
+  if (commitsBalances(versionOf(context)) && context.tables.commitments.has({ rollup, id })) return "hasCommitment";
   // No batch has named an account without a mask, so a wrong tag traps no deposit.
   const isMasked = account.salt !== 0n;
   if (isMasked && tagOf(elementOfHex(key)) !== account.tag) return "wrongKey";

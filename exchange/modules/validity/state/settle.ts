@@ -5,6 +5,7 @@ import { disputeTimeOf } from "../../../../types/modules/dispute_time.ts";
 import { type AccountRecord, proofIntervalOf } from "../api.ts";
 import { linkOf } from "../crypto/accounts.ts";
 import { encodeJob, inputsOf } from "../crypto/statement.ts";
+import { settlesWhenRetired } from "../versions.ts";
 import { decodeBatch, type Place, transferBatchSigningBytes } from "../wire/batch.ts";
 import { type Context, type Input, rollupsOf, versionOf } from "./context.ts";
 
@@ -17,7 +18,7 @@ export function settle(context: Context, { rollup, number, batch: bytes }: Input
   if (record.operator !== context.sender.id) return "notOperator";
   const scope = { chainId, rollup, shape: record.shape, version: versionOf(context), isRetired: record.isRetired };
   // ZK17: from version 2 on, the circuit lets a retired rollup settle all but transfers.
-  if (record.isRetired && scope.version === 1) return "rollupRetired";
+  if (record.isRetired && !settlesWhenRetired(scope.version)) return "rollupRetired";
   if (number !== record.batches + 1) return "staleBatch";
   // ZK9: one proof in a block, whatever the parameter says.
   const everyMs = Math.max(parameters.proofEveryMs, context.changes.listedProofs ? 1 : 0);

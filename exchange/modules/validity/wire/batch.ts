@@ -7,6 +7,7 @@ import type { Fields, Layout, Values } from "../../../../types/modules/declarati
 import { createLayout } from "../../../../types/modules/layout.ts";
 import { t } from "../../../../types/schema/index.ts";
 import { TAGS } from "../../../../types/votes/signing.ts";
+import { commitsBalances } from "../versions.ts";
 import { isElement } from "./elements.ts";
 import { BALANCE_LIMIT, type Circuit, ELEMENT_BYTES, proofBytesOf, SHAPES } from "./shapes.ts";
 
@@ -77,7 +78,7 @@ export function decodeBatch(circuit: Circuit, data: Uint8Array): Batch | undefin
     if (head === undefined) return undefined;
     at += placeLayout.bytes;
     const { hasSheet, ...place } = head;
-    const commitment = circuit.version === 1 ? undefined : toHex(data.subarray(at, at + ELEMENT_BYTES));
+    const commitment = commitsBalances(circuit.version) ? toHex(data.subarray(at, at + ELEMENT_BYTES)) : undefined;
     if (commitment !== undefined && !isElement(commitment)) return undefined;
     if (commitment !== undefined) at += ELEMENT_BYTES;
     const sheet = hasSheet ? signedTermsAt(data, at) : undefined;

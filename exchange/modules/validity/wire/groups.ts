@@ -1,5 +1,6 @@
 /** ZK20: ids form fixed groups, and a batch that pays an account names all of its group. */
 
+import { hidesPayees } from "../versions.ts";
 import { type Circuit, ID_MAX, SHAPES, type Shape } from "./shapes.ts";
 
 /** From 0. */
@@ -15,9 +16,12 @@ export const groupsOf = (shape: Shape, ids: Iterable<number>): readonly number[]
 /** The ids that a batch needs places for, to carry a transfer batch of this payer. Some may have no account. */
 export function placesFor(circuit: Circuit, payer: number, transfers: readonly { readonly payee: number }[]): ReadonlySet<number> {
   const [shape, payees] = [SHAPES[circuit.shape], transfers.map(({ payee }) => payee)];
-  return new Set([payer, ...(circuit.version === 1 ? payees : groupsOf(shape, payees).flatMap((group) => idsOfGroup(shape, group)))]);
+  return new Set([
+    payer,
+    ...(hidesPayees(circuit.version) ? groupsOf(shape, payees).flatMap((group) => idsOfGroup(shape, group)) : payees),
+  ]);
 }
 
 /** How many payments one proof carries if no two of them share a payer or a group. */
 export const unrelatedPaymentsOf = (circuit: Circuit): number =>
-  Math.floor(SHAPES[circuit.shape].places / (1 + (circuit.version === 1 ? 1 : SHAPES[circuit.shape].groupSize)));
+  Math.floor(SHAPES[circuit.shape].places / (1 + (hidesPayees(circuit.version) ? SHAPES[circuit.shape].groupSize : 1)));

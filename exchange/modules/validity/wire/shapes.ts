@@ -1,5 +1,7 @@
 /** The sizes of the validity rollup's circuits, and the numbers that they hold (ZK5, ZK6). */
 
+import { isFirstVersion } from "../../../../types/modules/version_numbers.ts";
+
 /** The order of Vesta, and so the field of the circuit. */
 export const MODULUS = 0x40000000000000000000000000000000224698fc094cf91b992d30ed00000001n;
 
@@ -18,7 +20,7 @@ export const VERSIONS = [1, 2] as const;
 export type Version = (typeof VERSIONS)[number];
 export const LATEST_VERSION: Version = 2;
 
-export const circuitVersionOf = (moduleVersion: number): Version => (moduleVersion === 1 ? 1 : LATEST_VERSION);
+export const circuitVersionOf = (moduleVersion: number): Version => (isFirstVersion(moduleVersion) ? 1 : LATEST_VERSION);
 
 export interface Shape {
   /** The accounts that one batch can name. */

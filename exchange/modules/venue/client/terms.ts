@@ -17,6 +17,7 @@ import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
 import { areFeeLevels, encodeFeeLevels, FEE_LEVELS_RULE, parseMakerFee } from "../../../types/markets/fee_levels.ts";
 import { planListings, unitMaxOf } from "../../../types/markets/listing.ts";
 import { venue as api, SPOT_FEE_TIERS_MAX } from "../../../types/venue/venue.ts";
+import { canChangeTerms } from "../versions.ts";
 import { READING, readCatalog } from "./views.ts";
 
 /** `from` is the 30-day volume in whole units of the fee asset. The fees are percentages, and a negative maker fee is a rebate. */
@@ -117,6 +118,7 @@ export function rulesIn({ rules }: Catalog) {
 }
 
 async function moduleOf(client: Client) {
-  if ((await moduleVersion(client, api)) < 2) throw inputError("This needs version 2 of venue. See: sealstone upgrade plan --latest");
+  if (!canChangeTerms(await moduleVersion(client, api)))
+    throw inputError("This needs version 2 of venue. See: sealstone upgrade plan --latest");
   return client.use(api).venue;
 }

@@ -2,6 +2,7 @@
 
 import { formatDuration } from "../../../../command/duration.ts";
 import type { AccountId } from "../../../../types/ids.ts";
+import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { announcementOf, decodeKeys, encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue as api } from "../api.ts";
@@ -17,7 +18,7 @@ interface Keys {
 export const compare: changes.Compare = async ({ venue, module, chain, version }) => {
   const { keys, threshold, guardian, delayMs } = module.details as Keys;
   const planned = { keys, threshold, guardian, delay: formatDuration(delayMs) };
-  if (version === 0) return { differences: [], planned };
+  if (!isActiveVersion(version)) return { differences: [], planned };
   const present = await readState(chain.client);
   const pairs = {
     signers: [changes.accountsText(venue, decodeKeys(present.keys)), changes.accountsText(venue, keys)],

@@ -7,6 +7,7 @@ import { EvmError, NEEDS_VERSION_2 } from "../../client/evm_error.ts";
 import type { CustodyClient } from "../../client/index.ts";
 import type { CustodyStatus } from "../../client/reads.ts";
 import { firstLogHashOf } from "../../crypto/hashes.ts";
+import { boundsLosses } from "../../versions.ts";
 import { type LogEntry, type LogHead, netOf } from "../../wire/log.ts";
 import { isFrozen } from "./token.ts";
 
@@ -70,7 +71,7 @@ export async function auditCustody(sources: Sources): Promise<CustodyAudit> {
     chain.withdrawalMax.units > summary.dailyLimit &&
       `A withdrawal may take ${chain.withdrawalMax.text}, but the contract never pays more than ${shown(summary.dailyLimit)}.`,
     // CU114: version 3 takes the one for the other.
-    chain.version >= 3 &&
+    boundsLosses(chain.version) &&
       chain.withdrawalMax.units < summary.dailyLimit &&
       `The contract's daily limit is ${shown(summary.dailyLimit)}, and the module's ${chain.withdrawalMax.text}. They must be equal.`,
   ];

@@ -2,6 +2,7 @@
 
 import { type ContractReader, type EvmProvider, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
+import { hasControls } from "../../versions.ts";
 import type { LogHead } from "../../wire/log.ts";
 import type { Locate, ServiceOptions } from "./service.ts";
 
@@ -28,7 +29,7 @@ export function verifyTask({ custody, log }: ServiceOptions, providers: readonly
     if (verdicts.some((verdict) => verdict !== "false")) return;
     // A node that catches up passes through states that were repaired long ago. A proven one is recent.
     if ((await custody.proveLog({ signal })).value.round !== round) return;
-    if (status.version > 1 && (await custody.stop({ signal })) !== "known") log("stopped credits");
+    if (hasControls(status.version) && (await custody.stop({ signal })) !== "known") log("stopped credits");
     throw new EvmError("otherLog", `The contract does not have the module's entry ${applied.count}. Run \`sealstone custody status\`.`);
   };
 }

@@ -2,6 +2,7 @@
 
 import { type ContractReader, type ContractSummary, type EvmProvider, readContract } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
+import { hasPhases } from "../../versions.ts";
 import { moveIdOf } from "../../wire/log.ts";
 import type { EvmAddress } from "../../wire/terms.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
@@ -31,7 +32,7 @@ export async function followMoves(
   for (;;) {
     const { deployment, summary } = found;
     let successor = summary.phase === "moved" ? summary.successor : undefined;
-    if (summary.version === 1) for (const each of successors) successor ??= await openedSuccessorOf(evm, deployment, each);
+    if (!hasPhases(summary.version)) for (const each of successors) successor ??= await openedSuccessorOf(evm, deployment, each);
     if (successor === undefined) return found;
     found = await open(successor);
   }

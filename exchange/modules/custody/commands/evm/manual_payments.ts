@@ -6,6 +6,7 @@ import { ask, bytes32Of, type ContractStage, type EvmProvider, quantityOf, readC
 import { EvmError, REFUSALS } from "../../client/evm_error.ts";
 import type { EvmReceipt } from "../../client/wallet.ts";
 import { keccakOf } from "../../crypto/abi.ts";
+import { hasPhases } from "../../versions.ts";
 import { returnIdOf } from "../../wire/log.ts";
 import type { EvmAddress } from "../../wire/terms.ts";
 import { type Deployment, type SignedWithdrawal, typedDataOf } from "../../wire/typed_data.ts";
@@ -31,7 +32,7 @@ export async function returnPaymentOf(
     throw new EvmError("badInput", "This transaction has called the contract, so it is no plain transfer. Run `sealstone custody find`.");
   // A predecessor passes its surplus on, unless it is the first contract.
   const earlier = predecessor && (await readContract(evm, { ...deployment, contract: predecessor }).summary());
-  const receivers = [deployment.contract, earlier?.version === 2 ? predecessor : undefined];
+  const receivers = [deployment.contract, earlier && hasPhases(earlier.version) ? predecessor : undefined];
   // A successor does not know which ids its predecessor has paid.
   const before = predecessor && (await readContract(evm, { ...deployment, contract: predecessor }).withdrawalStage(returnIdOf(hash)));
   if (before?.stage === "paid") throw new EvmError("badInput", `The contract ${predecessor} has returned this transfer already.`);

@@ -2,6 +2,7 @@
 
 import { type ContractSummary, type EvmProvider, PAGE_MAX, readContract } from "../../client/contract.ts";
 import { EvmError, REFUSALS } from "../../client/evm_error.ts";
+import { hasPhases } from "../../versions.ts";
 import { isMoveTo, moveIdOf } from "../../wire/log.ts";
 import type { EvmAddress } from "../../wire/terms.ts";
 import type { Deployment, SignedWithdrawal } from "../../wire/typed_data.ts";
@@ -45,10 +46,10 @@ async function stepOf(evm: EvmProvider, move: Move, old: ContractSummary): Promi
   const { contract, successor } = move;
   const entry = await findMoveEntry(evm, move, old);
   if (entry !== undefined) {
-    const pause = old.version === 1 && !old.isPaused ? [{ to: contract, data: ownerCalls.pause() }] : [];
+    const pause = !hasPhases(old.version) && !old.isPaused ? [{ to: contract, data: ownerCalls.pause() }] : [];
     return { calls: [...pause, { to: successor, data: ownerCalls.takeOver(entry) }], next: PLAN };
   }
-  if (old.version === 1) return firstContractStep(evm, move, old);
+  if (!hasPhases(old.version)) return firstContractStep(evm, move, old);
   if (old.phase !== "open" && old.phase !== "moving") throw new EvmError("paused", REFUSALS.IsClosed);
   const { exitAtMs = 0 } = old;
   if (old.successor !== successor || old.timeMs > exitAtMs + WINDOW_MS)
@@ -60,7 +61,7 @@ async function stepOf(evm: EvmProvider, move: Move, old: ContractSummary): Promi
 /** CU67: the payment that moves the first contract's funds. Its default amount is the whole balance. Throws EvmError. */
 export async function movePaymentOf(evm: EvmProvider, move: Move, amount?: bigint): Promise<SignedWithdrawal> {
   const { old } = await readBoth(evm, move);
-  if (old.version !== 1 || old.depositMin !== UNLIMITED)
+  if (hasPhases(old.version) || old.depositMin !== UNLIMITED)
     throw new EvmError(
       "badInput",
       "Only a first contract whose deposits are closed moves by a payment. Run `sealstone custody owner move`.",
@@ -76,7 +77,7 @@ async function readBoth(evm: EvmProvider, move: Move) {
 }
 
 async function findMoveEntry(evm: EvmProvider, move: Move, old: ContractSummary): Promise<number | undefined> {
-  if (old.version === 2) return old.phase === "moved" && old.successor === move.successor ? old.count : undefined;
+  if (hasPhases(old.version)) return old.phase === "moved" && old.successor === move.successor ? old.count : undefined;
   const reader = readContract(evm, move);
   if ((await reader.withdrawalStage(moveIdOf(move.successor))).stage !== "paid") return undefined;
   const after = Math.max(0, old.count - PAGE_MAX);

@@ -3,6 +3,7 @@
 import { type ContractSummary, isOperating, PAGE_MAX, type PendingRequest } from "../../client/contract.ts";
 import { EvmError } from "../../client/evm_error.ts";
 import type { Readings } from "../../node/service_metrics.ts";
+import { hasPhases, returnsTransfers } from "../../versions.ts";
 import { isReturnId, moveIdOf } from "../../wire/log.ts";
 import { isDeficitToPause, pauseReasonOf } from "../../wire/pausing.ts";
 import type { Deployment } from "../../wire/typed_data.ts";
@@ -80,7 +81,7 @@ function watchTask(options: WatcherOptions, shared: Shared) {
     }
     const requests = payableCount > 0 ? await collect(reader.pending(), signal) : [];
     // CU64: a return has no record. The first contract would pay such an id from the customers' money.
-    const returns = summary.version === 1 ? [] : requests.filter(({ id }) => isReturnId(id));
+    const returns = returnsTransfers(summary.version) ? requests.filter(({ id }) => isReturnId(id)) : [];
     for (const { id, to, amount } of returns) if (!returnIds.has(id)) log(`the request ${id} returns ${amount} smallest units to ${to}`);
     returnIds = new Set(returns.map(({ id }) => id));
     readings.pending_returns = returnIds.size;
@@ -115,7 +116,7 @@ function watchTask(options: WatcherOptions, shared: Shared) {
 
 /** CU67: until the owner has closed deposits and named the movers, only stolen keys would sign this request. */
 const isMove = ({ id, to }: PendingRequest, { version, depositMin }: ContractSummary, { successor }: WatcherOptions): boolean =>
-  version === 1 && depositMin === UNLIMITED && to === successor?.toLowerCase() && id === moveIdOf(to);
+  !hasPhases(version) && depositMin === UNLIMITED && to === successor?.toLowerCase() && id === moveIdOf(to);
 
 const isLagging = ({ timeMs, payDelayMs }: ContractSummary): boolean => Date.now() - timeMs > Math.max(payDelayMs / 4, BLOCK_AGE_MS_MIN);
 
@@ -168,7 +169,7 @@ function auditTask(options: WatcherOptions, shared: Shared) {
 async function hasProvenDeficit({ booksAgree, chain, contract }: CustodyAudit, { custody }: WatcherOptions, signal: AbortSignal) {
   if (booksAgree || contract.isPaused || !isOperating(contract) || isLagging(contract)) return false;
   // CU20: the first contract's move counts as a deficit until the plan.
-  if (contract.version === 1 && contract.depositMin === UNLIMITED) return false;
+  if (!hasPhases(contract.version) && contract.depositMin === UNLIMITED) return false;
   if (!isDeficitToPause({ ...contract, deficit: chain.deficit.units, isUnderRepair: chain.isUnderRepair })) return false;
   const { value: deficit, timeMs } = await custody.proveDeficit({ minHeight: chain.height, signal });
   return deficit > 0n && Date.now() - timeMs <= BLOCK_AGE_MS_MIN;

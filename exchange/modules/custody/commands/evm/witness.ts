@@ -6,6 +6,7 @@ import { type ContractReader, decimalsOf, type EvmProvider, type LogPage, readCo
 import { EvmError, NEEDS_VERSION_2 } from "../../client/evm_error.ts";
 import { logHashesOf } from "../../crypto/hashes.ts";
 import type { Readings } from "../../node/service_metrics.ts";
+import { lacksSecondContract } from "../../versions.ts";
 import { REPORT_ENTRIES_MAX } from "../../wire/terms.ts";
 import { verifyTask } from "./false_entries.ts";
 import { type QuotingOptions, quoteTask } from "./fee_quote.ts";
@@ -79,7 +80,8 @@ function reportTask({ custody, evm, log }: WitnessServiceOptions, { locate, prov
       if (entries.length === 0) return;
       if (logHashesOf(logHash, entries).at(-1) !== entries.at(-1)?.logHash)
         throw new EvmError("unanswered", "The EVM node sent entries that do not match their hashes.");
-      if (version === 1 && entries.some(({ address }) => address !== undefined)) throw new EvmError("badInput", NEEDS_VERSION_2);
+      if (lacksSecondContract(version) && entries.some(({ address }) => address !== undefined))
+        throw new EvmError("badInput", NEEDS_VERSION_2);
       const outcome = await custody.report({ count, logHash, entries }, { signal });
       if (outcome !== "known") log(`reported the entries ${count + 1} to ${count + entries.length}`);
       if (entries.length < REPORT_ENTRIES_MAX) return;

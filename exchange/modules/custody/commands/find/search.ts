@@ -9,6 +9,7 @@ import { EvmError } from "../../client/evm_error.ts";
 import { custody as extension } from "../../client/index.ts";
 import type { EvmReceipt } from "../../client/wallet.ts";
 import { keccakOf } from "../../crypto/abi.ts";
+import { returnsTransfers } from "../../versions.ts";
 import { returnIdOf } from "../../wire/log.ts";
 import { dateOf, lineageOf } from "../evm/audit.ts";
 import { type FoundTransfer, type Search, type Standing, standing } from "./context.ts";
@@ -122,7 +123,7 @@ async function plainTransferIn(
 
 async function returnOf({ reader, summary }: Search, transaction: string): Promise<Standing> {
   const plain = "A plain transfer credits nobody.";
-  if (summary.version === 1) return standing("uncredited", "venue", `${plain} The first contract cannot return it.`);
+  if (!returnsTransfers(summary.version)) return standing("uncredited", "venue", `${plain} The first contract cannot return it.`);
   const request = await reader.withdrawalStage(returnIdOf(transaction));
   if (request.stage === "paid") return standing("returned", "nobody", `${plain} It was returned.`);
   if ("payableAtMs" in request)

@@ -4,6 +4,7 @@ import { orThrow } from "../../../../../client/modules/errors.ts";
 import { amountOf, UNREAD } from "../../client/context.ts";
 import { type ContractStage, isOperating } from "../../client/contract.ts";
 import type { WithdrawalSignatures } from "../../client/reads.ts";
+import { hasVoids } from "../../versions.ts";
 import { signableOf } from "../../wire/signing_order.ts";
 import { addressOf, quorumOf } from "../../wire/terms.ts";
 import { dateOf, describePhase } from "../evm/audit.ts";
@@ -57,7 +58,7 @@ export const withdrawalById = (search: Search, id: string): Promise<readonly Fou
   findWithdrawals(search, { where: { id }, matches: (each) => each.id === id });
 
 async function closedStanding({ raw, status, reader }: Search, id: string): Promise<Standing> {
-  if (status.version > 1) {
+  if (hasVoids(status.version)) {
     const { value: held, height: minHeight } = orThrow(await raw.held.get({ id }), UNREAD);
     if (held !== undefined) return standing("held", "venue", "It waits for the end of a repair.");
     // A node writes a block's events after its state has dropped the record.

@@ -7,6 +7,7 @@ import { type ContractReader, type EvmProvider, PAGE_MAX, readContract } from ".
 import { EvmError } from "../../client/evm_error.ts";
 import { logHashesOf } from "../../crypto/hashes.ts";
 import { keyClaimsAddressOf } from "../../crypto/key_claims.ts";
+import { hasPhases } from "../../versions.ts";
 import { type LogEntry, type LogHead, ZERO_ADDRESS } from "../../wire/log.ts";
 import { addressOf, type EvmAddress } from "../../wire/terms.ts";
 import { type BlockLedger, BlockSearch, type ChoiceFacts, findRefusal, type Refusal } from "./block_choice.ts";
@@ -42,7 +43,7 @@ export async function draftWindDown(ledger: ReadLedger & Pick<Ledger, "height" |
   const { contract = addressOf(terms.contract), laterWithdrawals = [], trustee } = options;
   const reader = readContract(evm, { evmChainId, contract });
   const summary = await reader.summary();
-  if (summary.version === 1 || summary.phase === "moved" || summary.phase === "unopened")
+  if (!hasPhases(summary.version) || summary.phase === "moved" || summary.phase === "unopened")
     throw new EvmError("badInput", "This contract cannot wind down. Finish `custody owner move`, and name the successor with --contract.");
   const entries = await entriesBetween(reader, { from: applied, to: summary });
   // The hashes tie the entries to both ends, so a lying EVM node can only cause a proposal that the contract refuses.

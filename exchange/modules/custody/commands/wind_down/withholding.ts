@@ -3,6 +3,7 @@
 import type { Holder } from "../../../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../../../types/ids.ts";
 import { type CustodyState, custody } from "../../api.ts";
+import { boundsLosses } from "../../versions.ts";
 import { missingOf, smallerOf, withheldOf } from "../../wire/books.ts";
 import { moveIdOf } from "../../wire/log.ts";
 import { addressOf, type EvmAddress } from "../../wire/terms.ts";
@@ -64,11 +65,11 @@ export class Withholding {
     const credited = others.map((row) => ({ ...row, entryAmount: row.entryAmount - (withheld.get(row.entry) ?? 0n) }));
     const { deposits, height } = recycledDepositsOf(credited, { missing: missingOf(books), limit });
     // In version 3 such a deposit may be one that the venue has reimbursed, so nothing is deducted.
-    for (const deposit of state.version > 2 ? [] : deposits) {
+    for (const deposit of boundsLosses(state.version) ? [] : deposits) {
       this.#withhold(deposit);
       this.charge(deposit.account, deposit.amount);
     }
-    const staysCredited = state.version > 2 ? deposits.length > 0 : this.#lacking.size > 0;
+    const staysCredited = boundsLosses(state.version) ? deposits.length > 0 : this.#lacking.size > 0;
     if (missingOf(books) > 2n * limit && (staysCredited || height === undefined)) this.unbounded = { height };
   }
 

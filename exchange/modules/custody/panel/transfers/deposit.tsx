@@ -13,6 +13,7 @@ import { addressesOf, type Wallet } from "../../../../client/dashboard/customers
 import { custodyWallet, type WalletDeposit } from "../../client/wallet.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
 import { checksummed } from "../../crypto/address.ts";
+import { hasExits } from "../../versions.ts";
 import { AmountField } from "./amount_field.tsx";
 import { moneyOf, shortAddress, type TransfersContext, unitsOf } from "./context.ts";
 import type { Payer } from "./evm_side.ts";
@@ -41,7 +42,7 @@ export function Deposit({ context, onPayer }: { readonly context: TransfersConte
         <>
           <p>
             Choose a wallet that holds {asset.symbol} on {chainNameOf(terms)}. It gets no access to your account.
-            {(context.transfers?.version ?? 1) > 1 && " Unless you have an exit address, it becomes that."}
+            {hasExits(context.transfers?.version ?? 1) && " Unless you have an exit address, it becomes that."}
           </p>
           <WalletChoice onChoice={(wallet) => run(() => connect(wallet))} />
           {outcome}

@@ -14,6 +14,7 @@ import type { Login } from "../../../../client/dashboard/customers/stored_login.
 import { wallets } from "../../../../client/dashboard/customers/wallets.ts";
 import type { CustodyTerms } from "../../../../client/venue_site.ts";
 import { chainNameOf } from "../../client/wallet_chains.ts";
+import { hasExits } from "../../versions.ts";
 import { Claims } from "./claim.tsx";
 import type { TransfersContext } from "./context.ts";
 import { Deposit } from "./deposit.tsx";
@@ -167,7 +168,7 @@ function WithCustody(
       <div>
         {account}
         <UnderWay context={context} />
-        {(transfers?.version ?? 1) > 1 && (balance ?? 0n) > 0n && <ExitAddress context={context} />}
+        {hasExits(transfers?.version ?? 1) && (balance ?? 0n) > 0n && <ExitAddress context={context} />}
       </div>
       <History context={context} />
     </>

@@ -9,6 +9,7 @@ import type { DepositView, WithdrawalView } from "../../client/history.ts";
 import { custody } from "../../client/index.ts";
 import type { CustodyStatus } from "../../client/reads.ts";
 import { checksummed } from "../../crypto/address.ts";
+import { hasExits } from "../../versions.ts";
 
 export interface TransfersTask {
   readonly type: "transfers";
@@ -109,7 +110,7 @@ async function cancel({ seed, id }: CancelTask, node: Node): Promise<Done> {
 async function setExit({ seed, address, mayReplace }: SetExitTask, node: Node): Promise<Done> {
   const client = custodyOf(node, seed);
   const [{ version }, present] = await Promise.all([client.terms(), client.exit()]);
-  if (version < 2 || (!mayReplace && (present !== undefined || address === undefined))) return { isDone: true, text: "" };
+  if (!hasExits(version) || (!mayReplace && (present !== undefined || address === undefined))) return { isDone: true, text: "" };
   if (present !== address?.toLowerCase()) await client.setExit(address);
   const text = address === undefined ? "Set a new exit address under Transfers." : `Your exit address is now ${checksummed(address)}.`;
   return { isDone: true, text };
