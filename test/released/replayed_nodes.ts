@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import type { Test } from "tap";
+import { LISTED_MODULES } from "../../modules/list.ts";
 import type { Network, PeerAddresses } from "../../p2p/interface.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
@@ -24,11 +25,17 @@ const untilExecuted = (node: LocalNode, height: number): Promise<void> =>
   until(`block ${height} is executed`, async () => (await jsonOf<{ executedHeight: number }>(node, "status")).executedHeight >= height);
 
 /** The node dials `addresses` only: the chain holds the address of a validator, and that port may be anybody's today. */
-function start(t: Test, file: string, addresses: readonly string[], limit = async (request: SyncRequest) => request): Promise<LocalNode> {
+function start(
+  t: Test,
+  file: string,
+  addresses: readonly string[],
+  { limit = async (request: SyncRequest) => request, modules = LISTED_MODULES } = {},
+): Promise<LocalNode> {
   const peers = addresses.length === 0 ? [] : [{ validator: 0, addresses }];
   addToJson(file, { listen: ["/ip4/127.0.0.1/tcp/0"], peers, rpc: { port: 0 } });
   const ours = (all: readonly PeerAddresses[]) => all.filter((peer) => peer.addresses.some((each) => addresses.includes(each)));
   return startLocal(t, file, {
+    modules,
     async openNetwork(options) {
       const network = await createNetwork({ ...options, peers: ours(options.peers) });
       const [renumber, request] = [network.renumber.bind(network), network.request.bind(network)];
@@ -41,8 +48,8 @@ function start(t: Test, file: string, addresses: readonly string[], limit = asyn
 }
 
 /** A node that dials nobody, once it has executed its store up to `height`. */
-export async function startAlone(t: Test, file: string, height: number): Promise<LocalNode> {
-  const node = await start(t, file, []);
+export async function startAlone(t: Test, file: string, height: number, modules = LISTED_MODULES): Promise<LocalNode> {
+  const node = await start(t, file, [], { modules });
   await untilExecuted(node, height);
   return node;
 }
@@ -59,12 +66,14 @@ export async function startBuilder(t: Test, directory: string, validator: LocalN
   const file = join(directory, "b0", "config.json");
   // Without it, a new node refuses this chain from ten days after its change of the validator set.
   addToJson(file, { checkpoint: "genesis" });
-  const starting: Promise<LocalNode> = start(t, file, validator.addresses, async (request) => {
-    if (request.type !== "blocks") return request;
-    const { fromHeight } = request;
-    if (STOPS.includes(fromHeight)) await untilExecuted(await starting, fromHeight - 1);
-    const end = STOPS.find((stop) => stop > fromHeight) ?? fromHeight + 1;
-    return { ...request, hashes: request.hashes.slice(0, end - fromHeight) };
+  const starting: Promise<LocalNode> = start(t, file, validator.addresses, {
+    limit: async (request) => {
+      if (request.type !== "blocks") return request;
+      const { fromHeight } = request;
+      if (STOPS.includes(fromHeight)) await untilExecuted(await starting, fromHeight - 1);
+      const end = STOPS.find((stop) => stop > fromHeight) ?? fromHeight + 1;
+      return { ...request, hashes: request.hashes.slice(0, end - fromHeight) };
+    },
   });
   await untilExecuted(await starting, LAST_HEIGHT);
   return starting;

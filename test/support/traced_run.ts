@@ -10,12 +10,15 @@ import { commandLineOf } from "../../command/runtimes.ts";
 import { createFolder } from "../applications/folder.ts";
 
 export function runTraced(t: Test, script: string, words: readonly string[]) {
-  const trace = createFolder(t).write("trace", "");
+  const { write } = createFolder(t);
+  const [ofMain, ofThreads] = [write("main", ""), write("threads", "")];
   const hook = `import { appendFileSync } from "node:fs";
     import { registerHooks } from "node:module";
     import { fileURLToPath } from "node:url";
+    import { isMainThread } from "node:worker_threads";
+    const trace = isMainThread ? ${JSON.stringify(ofMain)} : ${JSON.stringify(ofThreads)};
     registerHooks({ load(url, context, next) {
-      if (url.startsWith("file:")) appendFileSync(${JSON.stringify(trace)}, fileURLToPath(url) + "\\n");
+      if (url.startsWith("file:")) appendFileSync(trace, fileURLToPath(url) + "\\n");
       return next(url, context);
     } });`;
   const { command, args, env } = commandLineOf("node", script, words);
@@ -24,7 +27,13 @@ export function runTraced(t: Test, script: string, words: readonly string[]) {
     env: { ...process.env, ...env, SEALSTONE_SOURCES: "1" },
     timeout: 180_000,
   });
-  const paths = new Set(readFileSync(trace, "utf8").trim().split("\n"));
-  const files = [...paths].map((path) => relative(PROJECT_ROOT, path)).filter((file) => !/^\.\.|node_modules/.test(file));
-  return { status, stdout, stderr, files: files.sort() };
+  return { status, stdout, stderr, files: filesIn([ofMain, ofThreads]), filesOfThreads: filesIn([ofThreads]) };
+}
+
+function filesIn(traces: readonly string[]): readonly string[] {
+  const paths = new Set(traces.flatMap((trace) => readFileSync(trace, "utf8").match(/.+/g) ?? []));
+  return [...paths]
+    .map((path) => relative(PROJECT_ROOT, path))
+    .filter((file) => !/^\.\.|node_modules/.test(file))
+    .sort();
 }

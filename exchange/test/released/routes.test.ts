@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { createLightClient, createRpc, verifyReceipt } from "../../../client/index.ts";
+import { MODULES } from "../../../modules/index.ts";
 import { unpack } from "../../../test/released/archive.ts";
 import { differences, type Listing, missingNames, readListing } from "../../../test/released/comparison.ts";
 import { SURFACE_RELEASE, temporaryDirectory } from "../../../test/released/releases.ts";
@@ -49,6 +50,7 @@ async function withoutWrongProofs(t, node: LocalNode, recorded: Record<string, A
   return kept;
 }
 
+/** A release described all of its modules on every chain, and a node now only those that it has loaded (NM2). `MODULES` loads all. */
 async function compareDescriptions(t, { release, directory, validator, builder }): Promise<void> {
   const routes = listRoutes(await jsonOf<OpenApi>(builder, "openapi.json"));
   t.strictSame(
@@ -85,7 +87,7 @@ t.test("release 192e7369: its RPC", async (t) => {
     [],
     "a validator on its store gives every recorded answer",
   );
-  const builder = await startAlone(t, join(directory, "b0", "config.json"), 1);
+  const builder = await startAlone(t, join(directory, "b0", "config.json"), 1, MODULES);
   await compareDescriptions(t, { release: "192e7369", directory, validator, builder });
 });
 
@@ -104,6 +106,8 @@ for (const { release, height } of [
       [],
       "a validator on its store gives every recorded answer",
     );
-    await compareDescriptions(t, { release, directory, validator, builder: validator });
+    await validator.stop();
+    const loaded = await startAlone(t, join(directory, "v0", "config.json"), height, MODULES);
+    await compareDescriptions(t, { release, directory, validator: loaded, builder: loaded });
   });
 }
