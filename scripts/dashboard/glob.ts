@@ -2,7 +2,10 @@
 
 declare global {
   interface ImportMeta {
-    glob<Export>(pattern: string, options: { readonly eager: true; readonly import?: string }): Readonly<Record<string, Export>>;
+    glob<Export>(
+      patterns: string | readonly string[],
+      options: { readonly eager: true; readonly import?: string },
+    ): Readonly<Record<string, Export>>;
   }
 }
 
