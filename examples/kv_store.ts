@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import { DatabaseSync } from "node:sqlite";
 import { json } from "node:stream/consumers";
-import { type Client, ReplicaError, type ReplicatedEntry, replicate } from "../client/index.ts";
-import { whyForeignHost, withoutForeignWal } from "../scripts/entries/node.ts";
+import type { Client, ReplicatedEntry } from "../client/index.ts";
+import { ReplicaError, replicate, whyForeignHost, withoutForeignWal } from "../scripts/entries/node.ts";
 
 type Reply = readonly [status: number, body: object];
 

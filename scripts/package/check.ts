@@ -11,6 +11,7 @@ import { manualPages, readPage } from "../docs/blocks.ts";
 import { runManual } from "../docs/run_manual.ts";
 import { TARGET } from "./build.ts";
 import { installClient, tradeInChromium, tradeOnNode, tradeWithFullPackage } from "./client_check.ts";
+import { checkClusterAlone } from "./cluster_alone.ts";
 import { checkEmbeddedNode } from "./embedded_node.ts";
 import { deadLinksOf } from "./links.ts";
 import { requireSmallPage } from "./page_size.ts";
@@ -69,6 +70,7 @@ async function checkCommand(project: Project, node: string): Promise<void> {
   await project.run(node, [command, "signer", "--help"]);
   requirePeersFolder(project.folder, await project.run(node, [command, "install", "--json"], tmpdir()));
   await checkReplicas(project, { node, command });
+  await checkClusterAlone(project, { node, command });
 }
 
 function requireManual(root: string): void {

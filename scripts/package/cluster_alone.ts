@@ -1,4 +1,5 @@
-/** Checks that the validators of `sealstone init` and of `sealstone init --replica` load and serve nothing of the exchange. */
+/** Checks that the validators of `sealstone init` and of `sealstone init --replica` load and serve nothing of the exchange,
+ *  on chains without markets. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -37,9 +38,9 @@ require("node:module").registerHooks({
 `;
 /** The bundler begins the code of each source with this comment. */
 const SOURCE = /(?<=^\/\/ )\S+\.tsx?$/gm;
-/** The exchange's parts that the cluster's routes have no word for. */
+/** `/v1/orders` is not among them: it is the WebSocket on which every chain takes transactions. */
 const ROUTE_OF_EXCHANGE =
-  /\/(markets?|orders?|subaccounts|venue|oracles|margin|options|lending|guards|settlement|statements|bridges|blobs|shards|programs|channels|rollups|validity|hidden|custody)(\/|$)/;
+  /\/(markets|\{id\}\/orders|subaccounts|venue|oracles|margin|options|lending|guards|settlement|statements|bridges|blobs|shards|programs|channels|rollups|validity|hidden|custody)(\/|$)/;
 
 export async function checkClusterAlone(project: Project, { node, command }: Readonly<Record<"node" | "command", string>>): Promise<void> {
   const [application, replica] = [join(project.folder, "alone"), join(project.folder, "alone-replica")];

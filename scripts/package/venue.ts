@@ -39,8 +39,9 @@ await client.names.claim({ name: "ada", url: "https://example.org" }, { sealed: 
 assert.equal((await client.names.entries.prove({ name: "ada" })).value?.owner, client.account);
 const metrics = await (await fetch(url + "/metrics")).text();
 for (const name of ${JSON.stringify(THREAD_NAMES)}) assert.ok(metrics.includes('thread="' + name + '"'), "a thread runs " + name);
-const page = await (await fetch(url + "/")).text();
-assert.ok((await fetch(new URL(/src="([^"]+\\.js)"/.exec(page)[1], url))).ok, "the node serves the dashboard");
+const dashboard = await net.openDashboard();
+const page = await (await fetch(dashboard)).text();
+assert.ok((await fetch(new URL(/src="([^"]+\\.js)"/.exec(page)[1], dashboard))).ok, "the testnet serves the dashboard");
 
 await client.markets.open({ symbol: "ETH/USD", tick: "0.01", lot: "0.001" });
 await client.markets.sell({ market: "ETH/USD", size: "3", price: "100", mode: "postOnly" });
