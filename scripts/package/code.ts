@@ -23,8 +23,9 @@ export interface CodeBuild {
 
 /** A chunk with code of this folder lies in that folder, and is loaded only by code that imports from there. */
 export const EXCHANGE = "exchange/";
-/** Besides the native ones, two are loaded by name or are mostly WebAssembly, and one has another build for browsers. */
-export const UNBUNDLED_PACKAGES = [...NATIVE_PACKAGES, "libsodium-wrappers-sumo", "bls-eth-wasm", "lru-cache"];
+/** Besides the native ones, two are loaded by name or are mostly WebAssembly, one has another build for browsers, and one hides
+ *  its imports from bundlers. */
+export const UNBUNDLED_PACKAGES = [...NATIVE_PACKAGES, "libsodium-wrappers-sumo", "bls-eth-wasm", "lru-cache", "jsonc-parser"];
 
 /** Begins the specifier of an entry until the importing chunk has its path. */
 const ENTRY = "entry:";
@@ -200,6 +201,7 @@ function finished({ fileName, moduleIds }: OutputChunk, code: string): string {
     const path = posix.relative(posix.dirname(fileName), kind === "dirname" ? posix.dirname(source) : source);
     return kind === "url" ? `new URL("./${path}", import.meta.url).href` : `__joinPath(import.meta.dirname, "${path}")`;
   });
+  assert(!/(?<![.\w])require\(["']\./.test(code), `${fileName} requires no file by a relative path; leave its package unbundled`);
   const isCommonJs = moduleIds.some((id) => !isOwn(id)) && /(?<![.\w])require\(/.test(code);
   return [
     ...(isCommonJs
