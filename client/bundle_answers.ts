@@ -3,14 +3,7 @@
 
 import type { BuilderEndpoint } from "../types/blocks/builder.ts";
 import type { BundleId } from "../types/ids.ts";
-import {
-  builderRoute,
-  bundleRoute,
-  type conflictingBundle,
-  notIncludedReason,
-  submitBundleRoute,
-  type transactionFailure,
-} from "../types/rpc/bundles.ts";
+import { builderRoute, bundleRoute, notIncludedReason, submitBundleRoute } from "../types/rpc/bundles.ts";
 import { type Infer, Mismatch, select, t } from "../types/schema/index.ts";
 import { objectOf } from "./json.ts";
 
@@ -31,9 +24,6 @@ export type BundleStatus =
 export type NotIncludedReason = ReasonDetails & { readonly message: string };
 /** "other" is a reason that this version does not know, with the builder's name for it. */
 export type ReasonDetails = Without<Infer<typeof notIncludedReason>, "message"> | { readonly type: "other"; readonly name: string };
-export type TransactionFailure = Infer<typeof transactionFailure>;
-export type ConflictingBundle = Infer<typeof conflictingBundle>;
-export type BundleRival = ConflictingBundle;
 
 const accepted = select(submitBundleRoute.response, ["id"]);
 const bundle = select(bundleRoute.response, ["id", "status", "height", "sequence", "value", "blockHash", "group"]);
@@ -45,9 +35,6 @@ const builder = select(builderRoute.response, ["account", { "reason?": REASON },
 export interface RegisteredBuilder extends Omit<NonNullable<Infer<typeof builder>["registered"]>, "endpoint"> {
   readonly endpoint: BuilderEndpoint | undefined;
 }
-
-/** Why a builder builds, or does not. `type` is active, catchingUp, notRegistered, unbonding, bondTooLow, boxed, noFeeRecipient or notLinked. */
-export type BuilderReason = NonNullable<Infer<typeof builder>["reason"]>;
 
 export interface BuilderAnswer extends Omit<Infer<typeof builder>, "registered"> {
   /** Undefined if the account is not a registered builder, in which case its bundles reach no block. */

@@ -113,8 +113,6 @@ export function tipTransfer(given: {
   return transfer({ to: builder.feeRecipient, asset: parameters.feeAsset, amount });
 }
 
-export { encodeBundleRequest } from "./bundle_request.ts";
-
 function findError({ transactions, from, to, tip }: BundleContents): BundleFlaw | undefined {
   if (transactions.length === 0) return "empty";
   if (transactions.length > BUNDLE_TRANSACTIONS_MAX) return "tooManyTransactions";

@@ -11,10 +11,6 @@ export function objectOf(value: unknown): JsonObject | undefined {
 /** A safe integer from 0. */
 export const integerOf = t.u64.read;
 export const textOf = t.string.read;
-export const amountOf = t.u128.read;
-export const signedAmountOf = t.signedAmount.read;
-export const hashOf = <T extends string>(value: unknown): T | undefined => t.hash.read(value) as T | undefined;
-export const bytesOf = (value: unknown, bytesMax: number): Uint8Array | undefined => t.hex(bytesMax).read(value);
 
 /** Undefined unless every item can be read. */
 export function listOf<T>(value: unknown, read: (item: unknown) => T | undefined, countMax: number): readonly T[] | undefined {

@@ -68,7 +68,6 @@ export type OrderOwner = Omit<TradeParty, "fee" | "left">;
 export type MarketChange = Infer<typeof marketChange>;
 /** The levels of a book that one block changed. A level of size 0 is empty now. */
 export type DepthChange = Infer<typeof depthEvent>;
-export type OrderChange = Omit<Extract<MarketChange, { type: "rested" }>, "type">;
 
 export interface SubaccountAnswer extends Omit<Infer<typeof subaccount>, "cancelAfter" | "cancelAfterMs" | "shardHoldings"> {
   /** On a chain with shards: what it holds beside the hub. */

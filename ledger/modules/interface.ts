@@ -15,7 +15,7 @@ import type { Funds } from "./funds.ts";
 import type { LegacyState } from "./legacy.ts";
 import type { Tenancy } from "./tenancy.ts";
 
-export type { AggregateVerifier, VerifyHook } from "./certificates.ts";
+export type { VerifyHook } from "./certificates.ts";
 export type * from "./context.ts";
 export type * from "./reader.ts";
 export type { Priority };

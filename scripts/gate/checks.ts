@@ -76,6 +76,7 @@ export function listChecks(deno: Runtime | undefined, { isComplete = false } = {
     ...[
       tool("biome check", "lint", "node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."),
       tool("oxlint", "lint", "node_modules/oxlint/bin/oxlint", "--type-aware"),
+      tool("knip", "lint", "node_modules/knip/bin/knip.js", "--no-progress"),
       tool("tidy", "tidy", "scripts/tidy.ts"),
       tool("the manual: reference, code blocks and sidebar", "tidy", "scripts/docs.ts", "check"),
       tsc("tsc", "."),

@@ -5,12 +5,7 @@ import { readRecord } from "./archive.ts";
 /** Names under headings: the flags of each command, the members of each type. */
 export type Listing = Readonly<Record<string, readonly string[]>>;
 
-export const textOfListing = (listing: Listing): string =>
-  Object.entries(listing)
-    .map(([heading, names]) => `${[`${heading}:`, ...names].join(" ")}\n`)
-    .join("");
-
-/** Reads a file of this folder that `textOfListing` wrote. */
+/** Reads a file of this folder that has a line `heading: name name …` for each heading. */
 export function readListing(name: string): Listing {
   const lines = readRecord(name)
     .toString()

@@ -1,6 +1,7 @@
 /** A replica in SQLite that kills its own process before or after its first commit, or else ends after the third entry. */
 
 import process from "node:process";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import { createClient, replicate } from "../../client/index.ts";
 

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t, { type Test } from "tap";
 import { AccountHistory } from "../../storage/indexes/account_history.ts";

@@ -1,6 +1,7 @@
 /** V14: reads that the device fails, and syncs of SQLite files that fail (V10). failed_sync.test.ts has the syncs of the logs. */
 
 import fs, { copyFileSync, statSync } from "node:fs";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import pino from "pino";
 import t from "tap";

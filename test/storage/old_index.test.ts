@@ -2,6 +2,7 @@
 
 import fs from "node:fs";
 import path from "node:path";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { openFileStore } from "../../storage/file_store.ts";

@@ -1,5 +1,6 @@
 /** Runs of the transaction index against a plain map, over merges, crashes in them, and hashes that begin alike. */
 
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { hashTransaction } from "../../crypto/hashes.ts";

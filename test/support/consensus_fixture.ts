@@ -5,7 +5,6 @@ import { bodyRootOf, genesisBlockHash, hashHeader, sha256, validatorSetContext }
 import { type BlockHeader, type Justification, PLAIN_BLOCK, type Proposal } from "../../types/blocks/block.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import {
-  type BlockHash,
   Epoch,
   Height,
   type Moment,
@@ -15,7 +14,6 @@ import {
   type TransactionHash,
   ValidatorIndex,
   View,
-  ZERO_HASH,
 } from "../../types/ids.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
@@ -168,4 +166,3 @@ export const directly = (validator: number): Sender => ({
 });
 export const RELAY: Sender = { type: "relay", peer: "some peer" as PeerKey };
 export const SELF: Sender = { type: "self" };
-export const NO_HASH: BlockHash = ZERO_HASH;

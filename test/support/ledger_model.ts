@@ -1,4 +1,4 @@
 /** The independent model of the ledger; it lives with the simulator's auditor, which predicts outcomes with it. */
 
 export { LedgerModel } from "../../chaos/workload/ledger_model.ts";
-export type { ModelAccount, ModelLimits, ModelReceipt, ModelSealed } from "../../chaos/workload/ledger_model_records.ts";
+export type { ModelSealed } from "../../chaos/workload/ledger_model_records.ts";

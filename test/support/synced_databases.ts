@@ -3,6 +3,7 @@
 
 import fs, { copyFileSync, mkdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import type { Test } from "tap";
 

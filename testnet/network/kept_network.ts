@@ -31,11 +31,6 @@ const account = z
   .transform(({ account: id, seed }): FundedAccount => ({ account: id as AccountId, seed: fromHex(seed), firstNonce: FIRST_NONCE }));
 const accountsSchema = z.object({ issuer: account, accounts: z.array(account) });
 
-/** The funded accounts of a network, without the issuer. */
-export async function readAccounts(path: string): Promise<readonly FundedAccount[]> {
-  return (await readLargeJsonFile(path, "accounts", accountsSchema)).accounts;
-}
-
 /** Throws CommandFailure "usage" if the kept genesis names a declaration of the application that its file no longer has. */
 export async function requireKeptApplication(directory: string, { api, versions, file }: LoadedApplication): Promise<void> {
   const { plan } = await readGenesis(join(directory, "genesis.json"));

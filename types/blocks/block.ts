@@ -22,13 +22,10 @@ import { type BlockHeader, END_BYTES, ENDED_HEADERS, HEADER_BYTES, type HeaderFo
 export {
   type BlockHeader,
   blockHeaderCodec,
-  blockHeaderType,
   decryptionCountOf,
   ENDING_HEADERS,
   type EpochEnd,
   type HeaderForm,
-  headerFromSsz,
-  headerToSsz,
   isClosing,
   isTail,
   PLAIN_BLOCK,
@@ -65,12 +62,6 @@ export interface Block extends Justification {
   readonly lists: readonly InclusionList[];
   readonly bid?: Bid | undefined;
   readonly signature: Uint8Array;
-}
-
-/** A final block as sync serves it. `commitCertificate` is of this block or of the descendant that made it final. */
-export interface FinalBlock {
-  readonly block: Block;
-  readonly commitCertificate: Certificate;
 }
 
 const justificationFields = {

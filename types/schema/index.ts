@@ -1,6 +1,6 @@
 /** `t`: the types from which operations, tables, events and RPC routes are declared. */
 
-export type { InferShape, ObjectSchema, Optional, Shape } from "./composites.ts";
+export type { InferShape, ObjectSchema, Shape } from "./composites.ts";
 export { type Field, type FieldKind, fieldOfKind } from "./fields.ts";
 export { type Infer, type JsonSchema, Mismatch, type Scalar, type Schema } from "./schema.ts";
 export { select } from "./select.ts";

@@ -2,7 +2,7 @@
 
 import type { Placed } from "../../modules/margin/client/order_terms.ts";
 
-export { type Cancellable, isWaitingTrigger, type Terms } from "../../modules/margin/client/order_terms.ts";
+export { isWaitingTrigger, type Terms } from "../../modules/margin/client/order_terms.ts";
 export { cancelOperationOf, type Operations, sealingOf } from "../../modules/margin/client/planner.ts";
 
 /** One version of an order on the chain. */

@@ -72,5 +72,5 @@ export const state = implement(jars, (context) => {
   };
 });
 
-/** For `--application`. */
+/** @public For `--application`. */
 export const states = [state];

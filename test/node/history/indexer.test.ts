@@ -1,5 +1,6 @@
 /** I4, E34: the history of accounts holds little in memory however much there is to read, and writes nothing of what is pruned. */
 
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { createPace } from "../../../node/history/background.ts";

@@ -1,6 +1,7 @@
 /** What all recorded histories share, on the files of namespaces and of events: syncs, gaps, and the start of a replay. */
 
 import { readFileSync, writeFileSync } from "node:fs";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t, { type Test } from "tap";
 import { node as namespacesNode } from "../../../modules/namespaces/node/index.ts";

@@ -5,13 +5,9 @@ import t, { type Test } from "tap";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { TABLE_MESSAGE_BYTES_MAX } from "../../../crypto/ed25519_tables/key_tables.ts";
 import { RING_SLOTS, SLOT_CHECKS_MAX } from "../../../node/ingress/signature_ring.ts";
-import {
-  createSignatureWorkers,
-  SIGNATURE_WORKER_FILE,
-  type SignatureWorkerEvent,
-  type SignatureWorkersOptions,
-} from "../../../node/ingress/signature_workers.ts";
+import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkersOptions } from "../../../node/ingress/signature_workers.ts";
 import type { TableState } from "../../../node/ingress/table_state.ts";
+import type { SignatureWorkerEvent } from "../../../node/ingress/verifiers.ts";
 import type { SignatureCheck } from "../../../types/application.ts";
 import { createPrng } from "../../support/prng.ts";
 

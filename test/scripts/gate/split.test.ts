@@ -162,7 +162,14 @@ t.test(
   async (t) => {
     const jobs = jobsFor(["--long"]);
     const [always, rotated] = [namesOf(jobs.filter((job) => !isRotated(job))), namesOf(jobs.filter(isRotated))];
-    for (const name of ["check biome check", "check oxlint", "check tidy", "check tsc", "node exchange/test/released/ledgers.test.ts"])
+    for (const name of [
+      "check biome check",
+      "check oxlint",
+      "check knip",
+      "check tidy",
+      "check tsc",
+      "node exchange/test/released/ledgers.test.ts",
+    ])
       t.ok(always.includes(name), name);
     t.ok(rotated.includes("check the package, installed and run"));
     t.ok(manualPages().filter((page) => rotated.includes(`check the code blocks of ${page}`)).length > 30);

@@ -19,7 +19,7 @@ import { DISTANCE_BANDS_PPM } from "../wire/contracts.ts";
 import type { Product } from "../wire/query_outputs.ts";
 import { entryPriceOf, optionsViewOf, ratioOf } from "./view_parts.ts";
 
-export { entryPriceOf, optionsViewOf, TRIGGER_WORDS } from "./view_parts.ts";
+export { entryPriceOf, TRIGGER_WORDS } from "./view_parts.ts";
 
 export type Output<Name extends keyof typeof margin.queries> = InferShape<(typeof margin.queries)[Name]["output"]>;
 export type StoredContract = Output<"contracts">["contracts"][number];

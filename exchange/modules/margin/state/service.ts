@@ -13,13 +13,11 @@ export {
   GAP_MS,
   GRACE_MS,
   HELD_MAX,
-  LIQUIDATION_SLICES,
   LOT_VALUE_MAX,
   LOTS_MAX,
   MARK_MAX,
   POSITION_UNITS_MIN,
   POSITION_WORK,
-  PRICE_MAX,
   SHARE_UNITS_MIN,
 } from "../limits.ts";
 export { findWithdrawalError, hasUnknownMark, openAccount, ownSlotOf, takeOut, withdraw, withdrawalReserveOf } from "./accounts.ts";
@@ -40,7 +38,7 @@ export type { Pool } from "./pool.ts";
 export { mayPost } from "./products.ts";
 export { checkLoss } from "./profits.ts";
 export type { Fill, Leg, NewPrice, Order, SeriesRules } from "./records.ts";
-export { Account, Contract, NO_PRICE, type Position, type Price, STATUS } from "./records.ts";
+export { Account, Contract, type Position, type Price, STATUS } from "./records.ts";
 export { wordsOf } from "./row.ts";
 export { NO_LEGS } from "./series.ts";
 export * from "./valuation.ts";

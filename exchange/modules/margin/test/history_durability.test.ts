@@ -1,5 +1,6 @@
 /** The histories of markets and margin through a power cut, a full disk and a gap. */
 
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { lastHeightsOf } from "../../../../node/history/last_heights.ts";

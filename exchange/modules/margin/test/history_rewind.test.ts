@@ -1,6 +1,7 @@
 /** HK9: histories that go back to a height hold, row for row, what they held then. */
 
 import { cpSync, existsSync, readdirSync } from "node:fs";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { EntryFile } from "../../../../modules/namespaces/node/entry_file.ts";

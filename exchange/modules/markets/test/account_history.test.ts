@@ -1,6 +1,7 @@
 /** The history of accounts, their agents, tickers and joined candles, read through the routes. */
 
 import { readdirSync, rmSync } from "node:fs";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { call, isFailure } from "../../../../test/node/rpc/fake_core.ts";

@@ -1,5 +1,6 @@
 /** The ticker and the times of books and orders, on a real ledger with the node's files. */
 
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { ALICE, BOB } from "../../../../test/ledger/ledger_fixture.ts";

@@ -70,6 +70,7 @@ t.test("X89: another notice is logged with its code, and without its text", { ti
 });
 
 t.test("X183: the presets have the addresses of the installed CCXT", { skip: skipWithout("ccxt"), timeout: 120_000 }, async (t) => {
+  // biome-ignore lint/correctness/noUnresolvedImports: an optional peer.
   const { pro } = await import("ccxt");
   function addressOf(id: string, find: (urls, exchange) => string): string {
     const exchange = new pro[id]();

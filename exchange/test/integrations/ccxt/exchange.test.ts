@@ -20,6 +20,7 @@ const [SPOT, PERP] = ["ETH/USD", "BTC/USD:USD"];
 const [MAKER, BOT, AGENT, POOR] = [1, 2, 3, 4];
 
 t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
+  // biome-ignore lint/correctness/noUnresolvedImports: an optional peer.
   const [ccxt, { sealstone }] = await Promise.all([import("ccxt"), import("../../../../scripts/entries/ccxt.ts")]);
   const venue = openVenue(t);
   const answers = [];
@@ -72,6 +73,7 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
 
 t.test("require: the errors are those of CCXT's CommonJS build", { skip: skipWithout("ccxt") }, async (t) => {
   const require = createRequire(import.meta.url);
+  // biome-ignore lint/correctness/noUnresolvedImports: an optional peer.
   const [ccxt, { sealstone }] = [require("ccxt"), require("../../../../scripts/entries/ccxt_required.ts")];
   const exchange = new sealstone(openVenue(t).configOf(POOR));
   t.type(exchange, ccxt.Exchange);

@@ -1,6 +1,7 @@
 /** The gateway across the reset time, with the clock of this process moved. */
 
 import { join } from "node:path";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 import t from "tap";
 import { BOB } from "../../../../test/ledger/ledger_fixture.ts";

@@ -2,6 +2,7 @@
  *  changed something, after that commit, before the one after it, and so on. */
 
 import process from "node:process";
+// biome-ignore lint/correctness/noUnresolvedImports: the linter does not know this module of Node.
 import { DatabaseSync } from "node:sqlite";
 
 let remaining = Number.POSITIVE_INFINITY;

@@ -1,7 +1,3 @@
-/** Follows which of the logged-in trader's subaccounts hold what (X460, X461). */
-
-import { useSession } from "../../../../../client/dashboard/session.ts";
-import { useStore } from "../../../../../client/dashboard/store.ts";
 import { usePolled } from "../../../../../client/dashboard/use_polled.ts";
 import { t } from "../../../../../types/schema/index.ts";
 import { isShownWith, type Purpose, subaccountFor } from "../../client/subaccounts.ts";
@@ -19,11 +15,6 @@ export function useAccounts(node: string, owner: string | undefined) {
   const path = owner && `margin/queries/ownerAccounts?owner=${owner}&from=${MARGIN_SUBACCOUNT}`;
   const { accounts = [] } = usePolled(path, loadQuery(node, `${path}`, readAccounts), EVERY_MS).value ?? {};
   return accounts.filter(({ subaccount }) => isShownWith(subaccount, MARGIN_SUBACCOUNT));
-}
-
-/** The subaccount that the trader has chosen, or else the default one for this purpose. */
-export function useSubaccountFor({ node, subaccount }: Pick<ScreenProps, "node" | "subaccount">, purpose: Purpose): number {
-  return useSubaccountOf({ node, subaccount, owner: useStore(useSession().account) }, purpose);
 }
 
 /** The same on a page without a session. */

@@ -41,7 +41,7 @@ function lotReserveOf({ margin, limits }: Model, contract: Contract, longsOf = (
   return open > limits.unreservedMax ? divideUp(2n * lotNotionalOf(contract), 100n) : 0n;
 }
 
-/** Whether so many more open lots could trade at the mark, or would only close the position. */
+/** @public Whether so many more open lots could trade at the mark, or would only close the position. */
 export function covers(model: Model, account: Account, position: Position, order: Record<"direction" | "lots", bigint>): boolean {
   const { contract } = position;
   const { direction } = order;

@@ -42,7 +42,7 @@ export function initialOf(model: Model, account: Account, longsOf: (contract: Co
   return ofPortfolios + sum(account.positions.filter(isAtRisk), ofPosition);
 }
 
-/** Whether an order of so many lots is covered, or raises no need. */
+/** @public Whether an order of so many lots is covered, or raises no need. */
 export function covers(
   model: Model,
   account: Account,
