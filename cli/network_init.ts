@@ -11,7 +11,13 @@ import { warn } from "../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
-import { type GenesisTemplate, readTemplate, templateSchemaFor } from "../node/config/genesis_template.ts";
+import {
+  type GenesisTemplate,
+  parseTemplate,
+  readTemplateFile,
+  type TemplateFile,
+  templateSchemaFor,
+} from "../node/config/genesis_template.ts";
 import type { PlannableEntry } from "../node/config/named_modules.ts";
 import { withLatestVersions } from "../node/config/template_modules.ts";
 import { createGenesis } from "../node/operator/new_genesis.ts";
@@ -88,7 +94,8 @@ export async function initNetwork(directory: string, options: InitOptions, found
   if (options.deploy !== undefined && applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
   const roundTripMs = roundTripMsOf(options.roundTrip);
   const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
-  const modules = await foundingModulesOf(chosen.revision, applicationFile);
+  const file = options.template === undefined ? undefined : await readTemplateFile(options.template, warn);
+  const modules = await foundingModulesOf(chosen.revision, applicationFile, moduleNamesOf(file?.json));
   const known = { modules, revision: chosen.revision };
   const hosts = options.hosts?.split(",").filter((host) => !isLoopback(host.trim()));
   const founded = options.venue === undefined ? undefined : await foundVenue?.(options.venue, { ...known, hosts });
@@ -96,7 +103,7 @@ export async function initNetwork(directory: string, options: InitOptions, found
   const { name = founded?.name ?? "sealstone" } = options;
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
-  const chain = founded === undefined ? await fromTemplate(options.template, known) : fromVenue(founded, known);
+  const chain = founded === undefined ? await fromTemplate(file, known) : fromVenue(founded, known);
   const written = await writeDeployment(target, {
     genesisOf: (validators) =>
       createGenesis({
@@ -138,7 +145,7 @@ interface NewChain {
   readonly summary: Pick<NetworkSummary, "account" | "issuer">;
 }
 
-async function fromTemplate(file: string | undefined, known: KnownRules): Promise<NewChain> {
+async function fromTemplate(file: TemplateFile | undefined, known: KnownRules): Promise<NewChain> {
   const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
   const template = withFunds(await templateOf(file, issuer.id, known), funded.id);
   const isIssuing = template.assets.some((asset) => asset.issuer === issuer.id);
@@ -211,11 +218,17 @@ function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
   return { id: toHex<AccountId>(ed25519PublicKeyOf(seed)), seedFile, seed: toHex(seed) };
 }
 
-async function templateOf(file: string | undefined, issuer: AccountId, known: KnownRules): Promise<GenesisTemplate> {
+async function templateOf(file: TemplateFile | undefined, issuer: AccountId, known: KnownRules): Promise<GenesisTemplate> {
   const complete = (json: unknown): unknown => withDefaults(json, issuer);
-  if (file !== undefined) return readTemplate(file, warn, { ...known, complete, isLatest: true });
+  if (file !== undefined) return parseTemplate(file, warn, { ...known, complete, isLatest: true });
   const defaults = complete({});
   return (await templateSchemaFor(defaults, known.modules)).parse(defaults);
+}
+
+/** Undefined unless the template's `modules` are all that it may have of the exchange. A template without assets gets markets. */
+function moduleNamesOf(json: unknown): readonly unknown[] | undefined {
+  if (!isRecord(json) || json.assets === undefined || (json.markets ?? json.listings ?? json.plan) !== undefined) return undefined;
+  return [json.modules ?? []].flat().map((entry) => Object(entry).name);
 }
 
 /** Gives a template without assets a fee asset and markets. Markets begin in their latest version.

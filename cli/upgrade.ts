@@ -9,7 +9,7 @@ import { type NodeChoice, nodeOption } from "../command/sdk/node_option.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { fromOption, readSigner } from "../command/sdk/testnet_account.ts";
 import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
-import { MODULES } from "../modules/index.ts";
+import { modulesFor } from "../modules/named.ts";
 import { type PlannableModule, plannableOf } from "../node/config/named_modules.ts";
 import { withApplication } from "../node/modules/application_file.ts";
 import { planOperations, type SignedPlan } from "../types/modules/upgrade_plan.ts";
@@ -116,15 +116,14 @@ async function runPlan(
     return orFail(planVenue({ ...options, venue }));
   }
   if (options.network !== undefined || options.writeFiles === true) throw usageFailure("--network and --write-files go with --venue");
-  if (options.latest === true)
-    return planLatest(names, { list: await fetchModules(options), modules: await plannableModules(options) }, options);
+  if (options.latest === true) return planLatest(names, await chainFor(names, options), options);
   if (names.length === 0) throw usageFailure("name the modules of the plan, or a venue file with --venue, or give --latest");
   if (height === undefined || out === undefined) throw usageFailure("a plan needs --height, such as +100000, and --out, its new file");
   return writePlan(names, { ...options, height, out });
 }
 
 async function writePlan(names: readonly string[], options: NodeChoice & PlanOptions & Record<"height" | "out", string>): Promise<void> {
-  const [list, modules] = await Promise.all([fetchModules(options), plannableModules(options)]);
+  const { list, modules } = await chainFor(names, options);
   const height = heightOf(options.height, list);
   const plan = await draftPlan({ names, height, modules, list, choice: options });
   const replaced = await fetchReplacedTables(plan.modules, { list, modules }, options);
@@ -253,6 +252,17 @@ function warnOfMissing({ height, modules }: NonNullable<ModulesResponse["plan"]>
   }
 }
 
-async function plannableModules({ application }: PlanOptions): Promise<readonly PlannableModule<ModuleCommands>[]> {
-  return plannableOf<ModuleCommands>(await withApplication(MODULES, application));
+/** What the node runs, and the modules that a plan of `names` for it may concern. */
+async function chainFor(names: readonly string[], options: NodeChoice & PlanOptions) {
+  const list = await fetchModules(options);
+  const running = [...list.modules, ...list.configured].map(({ name }) => name);
+  return { list, modules: await plannableModules(options, [...running, ...names]) };
+}
+
+/** A plan file may name any module, and an application is checked against all. */
+async function plannableModules(
+  { application }: PlanOptions,
+  names?: readonly string[],
+): Promise<readonly PlannableModule<ModuleCommands>[]> {
+  return plannableOf<ModuleCommands>(await withApplication(await modulesFor(application === undefined ? names : undefined), application));
 }

@@ -106,12 +106,26 @@ interface TemplateContext {
 }
 
 /** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit. */
-export async function readTemplate(
-  path: string,
+export async function readTemplate(path: string, warn: Warn, context: TemplateContext = {}): Promise<GenesisTemplate> {
+  return parseTemplate(await readTemplateFile(path, warn), warn, context);
+}
+
+export interface TemplateFile {
+  readonly path: string;
+  readonly json: unknown;
+}
+
+/** The first half of `readTemplate`. */
+export async function readTemplateFile(path: string, warn: Warn): Promise<TemplateFile> {
+  return { path, json: await readLargeJsonFile(path, "template", z.unknown(), warn) };
+}
+
+/** The second half. */
+export async function parseTemplate(
+  { path, json }: TemplateFile,
   warn: Warn,
   { modules = [], complete = (json) => json, revision, isLatest = !hasEarlierDefaults(revision) }: TemplateContext = {},
 ): Promise<GenesisTemplate> {
-  const json = await readLargeJsonFile(path, "template", z.unknown(), warn);
   const schema = await templateSchemaFor(complete(json), modules);
   const parse = (given: unknown) => schema.safeParse(complete(isLatest ? given : withoutSealing(given)));
   const failureOf = (error: Parameters<typeof describeIssues>[0]) =>

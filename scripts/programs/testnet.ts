@@ -8,9 +8,9 @@ import { pinOwnPrebuild } from "../../command/prebuild.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../command/run.ts";
 import { runnable } from "../../command/runnable.ts";
 import { OWN_RUNTIME } from "../../command/runtimes.ts";
-import { MODULES } from "../../modules/index.ts";
+import { modulesFor } from "../../modules/named.ts";
 import { requirePlanted } from "../../simulator/mutant_variable.ts";
-import { EXPORT, isLiveCommand, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
+import { EXPORT, isLiveCommand, namesNoModule, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
 import { loadTestnetModules, type TestnetModule } from "../../testnet/modules/module_testnet.ts";
 import { parseOptions, type TestnetOptions } from "../../testnet/options/options.ts";
 import { runningMs } from "../../testnet/processes/running_time.ts";
@@ -21,7 +21,7 @@ const SECOND_INTERRUPT_AFTER_MS = 2_000;
 
 async function main(args: readonly string[]): Promise<number> {
   requirePlanted();
-  const modules = await loadTestnetModules(MODULES);
+  const modules = await loadTestnetModules(await modulesFor(namesNoModule(args) ? [] : undefined));
   if (isLiveCommand(args[0])) return (await import("../../testnet/control/command_line.ts")).runLiveCommand(args, modules);
   if (args[0] === EXPORT) return (await import("../../testnet/export/command.ts")).runExport(args.slice(1), modules);
   if (args[0] === WORKLOADS) return print((await import("../../testnet/help/workloads.ts")).listWorkloads(args.slice(1), modules));

@@ -9,8 +9,12 @@ import type { TestnetModule } from "../modules/module_testnet.ts";
 import { type HostUpdate, STAY } from "./host_updates.ts";
 import type { HostPlan } from "./up_options.ts";
 
-/** The arguments are the plan, and the directories of the testnet's clusters, by which its processes are found (TN9). */
-export async function runHost([text = ""]: readonly string[], modules: readonly TestnetModule[]): Promise<number> {
+/** The arguments are the plan, and the directories of the testnet's clusters, by which its processes are found (TN9).
+ *  `loadModules` gives at least the named modules, and all without names. */
+export async function runHost(
+  [text = ""]: readonly string[],
+  loadModules: (names?: readonly string[]) => Promise<readonly TestnetModule[]>,
+): Promise<number> {
   const plan = JSON.parse(text) as HostPlan;
   const ending = Promise.withResolvers<void>();
   for (const signal of END_SIGNALS) process.on(signal, () => ending.resolve());
@@ -18,6 +22,8 @@ export async function runHost([text = ""]: readonly string[], modules: readonly 
   let hosted: HostedClusters | undefined;
   try {
     const onProgress = (progress: string): void => notify({ type: "progress", text: progress });
+    const namesNone = plan.modulePlans.length === 0 && (plan.moduleName ?? plan.venue) === undefined;
+    const modules = await loadModules(namesNone ? [] : undefined);
     hosted = await hostClusters(plan, { modules, isPublished: true, onProgress, onDown: () => ending.resolve() });
     const [{ dashboard: address, notice }] = hosted.clusters;
     notify({ type: "dashboard", address, notice });

@@ -12,6 +12,13 @@ export const NAMES = ["up", "status", "logs", "resume", "load", "down", "backup"
 
 export const isLiveCommand = (word = ""): boolean => NAMES.some((name) => name === word) || faultNameOf(word) !== undefined;
 
+/** The options of `up` that a module reads. A bridge joins several clusters unasked. */
+const MODULE_OPTIONS = /^--(workload|module|venue|custody|evm-port|clusters)(=|$)/;
+
+/** Whether this is `up` without any module, or a command to a running testnet. */
+export const namesNoModule = (args: readonly string[]): boolean =>
+  isLiveCommand(args[0]) && !args.some((word) => MODULE_OPTIONS.test(word));
+
 /** Throws CommandFailure "usage" if the first word is a near miss of a command. Other words are left to the option parser. */
 export function refuseNearCommand(word = ""): void {
   if (word.startsWith("-")) return;

@@ -2,8 +2,9 @@
 
 import { existsSync, writeFileSync } from "node:fs";
 import process from "node:process";
-import { type Account, ClientError, formatRecoveryKey, generateSeed, rekey } from "../../../client/index.ts";
-import { parseRecoveryKey, type RecoveryKey } from "../../../client/keys.ts";
+import type { Account } from "../../../client/index.ts";
+import { formatRecoveryKey, generateSeed, parseRecoveryKey, type RecoveryKey } from "../../../client/keys.ts";
+import { ClientError } from "../../../client/modules/errors.ts";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { CommandFailure, messageOf, usageFailure } from "../../../command/failure.ts";
 import { printResult } from "../../../command/result.ts";
@@ -15,7 +16,9 @@ import type { ModuleCommands } from "../../../command/sdk/commands.ts";
 import { readSigner, type SignerChoice } from "../../../command/sdk/testnet_account.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
 
-const { read, signerOf } = commandsOf((client) => client.use(rekey).rekey);
+const { read, signerOf } = commandsOf((client) => client);
+/** It looks into the exchange's modules, so only a command that runs loads it. */
+const loadRekey = async () => (await import("../../../client/index.ts")).rekey;
 
 export const commands: ModuleCommands = {
   table: {
@@ -33,7 +36,7 @@ export const commands: ModuleCommands = {
       async run(input) {
         const signer = await readSigner(input);
         const secondKey = input.secondKeyFile === undefined ? undefined : await readAccount(input.secondKeyFile);
-        const client = clientOf(input, signer).use(rekey).rekey;
+        const client = clientOf(input, signer).use(await loadRekey()).rekey;
         // On a chain without the module this fails before a file is written.
         await client.keyOf();
         const earlierSeeds = (await client.hasPrivateAccounts()) ? await seedsOf(input) : [];
@@ -57,7 +60,7 @@ export const commands: ModuleCommands = {
       about: "show the public key that signs for an account",
       input: ACCOUNT,
       examples: ["rekey show --seed-file alice.seed"],
-      run: (client, { account }) => client.keyOf({ account }),
+      run: async (client, { account }) => client.use(await loadRekey()).rekey.keyOf({ account }),
       text: ({ account, key }) => (key === account ? `${account} has its first key.` : `${account} has the key ${key}.`),
     }),
     "rekey end-agents": command({
@@ -65,7 +68,7 @@ export const commands: ModuleCommands = {
       input: KEY,
       examples: ["rekey end-agents --seed-file alice.seed"],
       async run(input) {
-        const endedAgents = await (await signerOf(input)).endAgents();
+        const endedAgents = await (await signerOf(input)).use(await loadRekey()).rekey.endAgents();
         printResult({ endedAgents }, { json: input.json, text: `Agents ended: ${endedAgents.length}.`, pipe: "text" });
       },
     }),

@@ -2,7 +2,6 @@
 
 import * as z from "zod";
 import type { AssetCatalog, AssetInfo } from "../../../client/catalog.ts";
-import { markets } from "../../../client/index.ts";
 import { formatTable } from "../../../command/result.ts";
 import { integer, required } from "../../../command/sdk/command_input.ts";
 import { commandsOf } from "../../../command/sdk/command_table.ts";
@@ -12,7 +11,9 @@ import { listField, type PlanForm, whole } from "../../../node/config/plan_value
 import { formatSymbolList, isSymbol, parseSymbolList, SYMBOL_RULE, skeletonOf } from "../../../types/assets/symbols.ts";
 import { InputError } from "../../../types/assets/units.ts";
 
-const { read, send } = commandsOf((client) => client.use(markets).markets);
+const { read, send } = commandsOf((client) => client);
+/** The SDK's methods for assets. A plan or a template that only needs `planForm` does not load them. */
+const loadMarkets = async () => (await import("../../../client/index.ts")).markets;
 
 const planForm: PlanForm<{ readonly assets: string }> = {
   fields: {
@@ -45,7 +46,7 @@ export const commands: ModuleCommands = {
     "asset list": read({
       about: "list the assets with their symbols, decimals and issuers",
       examples: ["asset list"],
-      run: (client) => client.assets(),
+      run: async (client) => client.use(await loadMarkets()).markets.assets(),
       text: describeAssets,
     }),
     "asset create": send({
@@ -56,14 +57,15 @@ export const commands: ModuleCommands = {
         "--number <number>": { about: "the asset's number; default: the lowest free one", parse: integer(0, 2 ** 32 - 1) },
       },
       examples: ["asset create SOL --decimals 9 --from 0"],
-      run: (client, { symbol, decimals, number }) => client.createAsset({ symbol, decimals, asset: number, prove: false }),
+      run: async (client, { symbol, decimals, number }) =>
+        client.use(await loadMarkets()).markets.createAsset({ symbol, decimals, asset: number, prove: false }),
       text: (asset) => `created ${describeAsset(asset)}`,
     }),
     "asset name": send({
       about: "for the registrar: give an asset a symbol, or another one",
       input: { "<asset>": "its number or its present symbol", "<symbol>": SYMBOL_RULE },
       examples: ["asset name 2 ETH --seed-file registrar.seed"],
-      run: (client, { asset, symbol }) => client.nameAsset({ asset, symbol, prove: false }),
+      run: async (client, { asset, symbol }) => client.use(await loadMarkets()).markets.nameAsset({ asset, symbol, prove: false }),
       text: (asset) => `named ${describeAsset(asset)}`,
     }),
   },
