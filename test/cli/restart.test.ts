@@ -204,8 +204,8 @@ t.test("CL41: a reporter, a relayer, keepers and gateways wait for their node, a
   mkdirSync(fix.data);
   await storeCheckpoint(clientOf(fix), fix);
   const peer = await startOldChain("peer", peerPort);
-  await venue.bridges.open({ name: "link", peer: peer.venue }, { sealed: false });
-  await peer.venue.bridges.open({ name: "link", peer: venue }, { sealed: false });
+  await venue.bridges.open({ name: "link", peer: peer.venue, peerChain: peer.chainId }, { sealed: false });
+  await peer.venue.bridges.open({ name: "link", peer: venue, peerChain: chainId }, { sealed: false });
   await node.stop();
 
   // The gateways' first node never works.

@@ -12,7 +12,7 @@ import { endOf, READ } from "./end.ts";
 import * as packets from "./packets.ts";
 import { createPairing, type Ends, reverseOf } from "./pairing.ts";
 import { createResults, type PacketReceipt, type ResultOptions } from "./results.ts";
-import { type BridgeLimit, governOrGuard, type NewRoute, openEnd, openRoute, type Routed, setLimit } from "./venue.ts";
+import { type BridgeLimit, governOrGuard, type NewEnd, type NewRoute, openEnd, openRoute, type Routed, setLimit } from "./venue.ts";
 import { type BridgeSummary, type BridgeView, viewOf } from "./views.ts";
 
 export type { BridgeCall, BridgePledge, BridgeTransfer, PacketOptions } from "./packets.ts";
@@ -51,10 +51,7 @@ export interface BridgesClient {
   /** Has a due claim paid to its payee. Anybody may. */
   claim(name: string, claim: number, options?: OperationOptions): Promise<Receipt>;
   /** For the venue: opens this end with the peer's present validators, or announces that (X64). It cannot be changed later. */
-  open(
-    end: { readonly name: string; readonly peer: Client },
-    options?: OperationOptions,
-  ): Promise<Governed & { readonly peerChain: string }>;
+  open(end: NewEnd, options?: OperationOptions): Promise<Governed & { readonly peerChain: string }>;
   /** For the venue: opens this end of a route, or announces that. */
   route(route: NewRoute, options?: OperationOptions): Promise<Routed>;
   /** For the venue. A higher limit applies after 48 hours. The guardian can lower one at once. */

@@ -6,12 +6,20 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import { withAdvice } from "../../../../client/modules/failures.ts";
 import type { ModuleOperation, OperationOptions } from "../../../../client/modules/interface.ts";
+import { proveLatestEntry } from "../../../../client/modules/latest_proof.ts";
 import { parseUnits } from "../../../../client/units.ts";
 import { isSymbol, SYMBOL_RULE, symbols } from "../../../../types/assets/symbols.ts";
 import type { BlockHeader } from "../../../../types/blocks/block.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { venue } from "../../venue/client/index.ts";
 import { endOf, READ, readRecord, refusal, validatorsAt } from "./end.ts";
+
+export interface NewEnd {
+  readonly name: string;
+  readonly peer: Client;
+  /** The id of the other chain. It is needed unless `peer` was created with a `chainId`. */
+  readonly peerChain?: string | undefined;
+}
 
 export interface BridgeLimit {
   readonly bridge: string;
@@ -42,10 +50,17 @@ export interface Routed extends Governed {
 
 const DAY_MS = 86_400_000;
 
-export async function openEnd(client: Client, request: { readonly name: string; readonly peer: Client }, options: OperationOptions = {}) {
-  checkKeys(request, ["name", "peer"], 'open({ name: "venue", peer })');
+export async function openEnd(client: Client, request: NewEnd, options: OperationOptions = {}) {
+  checkKeys(request, ["name", "peer", "peerChain"], 'open({ name: "venue", peer, peerChain })');
   const [{ bridge, raw }, { client: peer }] = [endOf(client, request.name), endOf(request.peer, request.name)];
+  const meant = request.peerChain ?? peer.use({ name: "pinned", extend: (_, session) => session.options.chainId }).pinned;
+  if (meant === undefined)
+    throw inputError(
+      "The peer's node would choose whom the bridge trusts for good. Ask the other venue for its chain id, and add --peer-chain ID, or `peerChain` in the SDK.",
+    );
   const { chainId: peerChain } = await peer.chain();
+  if (peerChain !== String(meant).toLowerCase())
+    throw refusal("otherChain", `The peer's node serves chain ${peerChain}, not ${show(meant)}.`);
   if (peerChain === (await client.chain()).chainId) throw inputError("The peer is a node of this same chain. Name one of the other chain.");
   const header = await peer.read<BlockHeader>(async (_rpc, _call, light) => {
     const head = await light.head();
@@ -64,7 +79,10 @@ export async function openRoute(client: Client, request: NewRoute, options: Oper
   const end = endOf(client, request.bridge);
   if (home === undefined && (symbol ?? request.number) !== undefined) throw inputError("Only a voucher takes a symbol and a number.");
   if (symbol !== undefined && !isSymbol(symbol)) throw inputError(`A symbol has ${SYMBOL_RULE}, unlike ${show(symbol)}.`);
-  const { peerChain } = await readRecord(end);
+  const reported = await readRecord(end);
+  // CL60: the home chain supplies a voucher's decimals, so this chain's node must not choose that chain.
+  const isProven = home !== undefined && client.provesTerms;
+  const { peerChain } = isProven ? (orThrow(await proveLatestEntry(end.raw.bridges, { bridge: end.bridge }), READ).value ?? {}) : reported;
   if (home !== undefined && (await endOf(home, end.bridge).client.chain()).chainId !== peerChain)
     throw refusal("otherPeer", `The bridge "${end.bridge}" leads to chain ${peerChain}. Name a node of that chain.`);
   const { asset: homeAsset, decimals } = await (home ?? client).asset(request.asset ?? "");

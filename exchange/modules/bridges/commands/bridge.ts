@@ -3,7 +3,6 @@
 import type { Command } from "commander";
 import { type BridgeSummary, type BridgeView, bridges } from "../../../../client/index.ts";
 import { durationOf, formatDuration } from "../../../../command/duration.ts";
-import { usageFailure } from "../../../../command/failure.ts";
 import { integerOf } from "../../../../command/options.ts";
 import { formatTable, type JsonChoice } from "../../../../command/result.ts";
 import { clientOf, withTrustOptions } from "../../../../command/sdk/client.ts";
@@ -57,12 +56,10 @@ export function addVenue(parent: Command): void {
     .argument("<name>", "the same at both ends")
     .option("--peer-chain <id>", "refuse any other chain as the peer; needed with --peer")
     .action(async (name: string, options: Options & { readonly peerChain?: string }) => {
-      if (options.peer !== undefined && options.peerChain === undefined)
-        throw usageFailure(
-          "add --peer-chain ID, or the node at --peer chooses whom the bridge trusts for good; ask the other venue for its id",
-        );
       const peer = await peerOf({ ...options, chain: options.peerChain }, { chain: options.peerChain });
-      const opened = await explained((await signerOf(options)).open({ name, peer }, UNPROVEN));
+      // Without --peer it is the other cluster of this machine's testnet.
+      const peerChain = options.peer === undefined ? (await explained(peer.chain())).chainId : undefined;
+      const opened = await explained((await signerOf(options)).open({ name, peer, peerChain }, UNPROVEN));
       reportGoverned(options, opened, ["opened", "to open"], `the bridge ${name} to chain ${opened.peerChain}`);
     });
   withLimit(withPeer(parent.command("route")))

@@ -33,7 +33,10 @@ async function until(isMet) {
 }
 
 relay(8);
-await Promise.all(venues.map((venue, end) => venue.bridges.open({ name: NAME, peer: venues[1 - end] }, QUICK)));
+const chainIds = await Promise.all(venues.map(async (venue) => (await venue.chain()).chainId));
+await Promise.all(
+  venues.map((venue, end) => venue.bridges.open({ name: NAME, peer: venues[1 - end], peerChain: chainIds[1 - end] }, QUICK)),
+);
 const terms = { bridge: NAME, asset: "USD", limit: "100", minimum: "0.5" };
 await venues[0].bridges.route(terms, QUICK);
 const { asset: voucher } = await venues[1].bridges.route({ ...terms, home: venues[0], symbol: "TUSD" }, QUICK);
@@ -86,7 +89,7 @@ t.test("BR47: nothing is sent over a bridge with a false checkpoint, or that can
   const { chainId: peerChain } = await ann.chain();
   const forged = { peerChain, checkpointEpoch: 0, checkpointSetHash: "ab".repeat(32), checkpointMs: Date.now() };
   await venues[1].bridges.module.open({ bridge: "forged", ...forged }, QUICK);
-  await venues[0].bridges.open({ name: "forged", peer: venues[1] }, QUICK);
+  await venues[0].bridges.open({ name: "forged", peer: venues[1], peerChain: chainIds[1] }, QUICK);
   const payment = { amount: "1 USD", to: bob.account };
   await refused(ann.bridges.connect("forged", annThere).send(payment), "falseCheckpoint");
   await refused(ann.bridges.connect(NAME, bob).send(payment), "otherPeer");

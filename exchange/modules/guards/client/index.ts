@@ -10,9 +10,11 @@ import { SEND_KEYS, wholeNumberOf } from "../../../client/markets/context.ts";
 import type { guards as api } from "../api.ts";
 import { DAILY_LIMITS_MAX, encodeDailyLimits, REASON_BYTES_MAX } from "../wire/limits.ts";
 import { type Guarded, GuardsContext, type OfGuarded, type OfOwner, UNREAD } from "./context.ts";
+import { withProvenLimits } from "./proven_limits.ts";
 import * as views from "./views.ts";
 
-/** What is left out stays as the node reports it. Amounts are such as "500 USD". */
+/** What is left out stays as it is. A client that proves terms (CL60) gives a subaccount's first `loss` and `monitor` together. Amounts are
+ *  such as "500 USD". */
 export interface GuardLimits extends OfGuarded, OperationOptions {
   /** What a subaccount may lose against the reference in about ten minutes. "0" is the default: a tenth of its worth. */
   readonly loss?: string | undefined;
@@ -107,7 +109,9 @@ async function setLimits(context: GuardsContext, limits: GuardLimits): Promise<G
   if (!isOwnPart && order === undefined) throw inputError("Give a limit on a loss or on an order, or a monitor.");
   if (order !== undefined && context.ownerOf(owner) !== context.account)
     throw inputError("Only the owner can limit the value of an order.");
-  const found = await context.required({ owner, subaccount });
+  const reported = await context.required({ owner, subaccount });
+  const keepsOne = (loss === undefined) !== (named === undefined);
+  const found = keepsOne ? await Promise.all(reported.map((each) => withProvenLimits(context, each))) : reported;
   const lossUnits = loss === undefined ? undefined : await context.units(loss, "loss limit");
   const units = order === undefined ? undefined : await context.units(order, "order limit");
   const monitor = named === null ? views.NOBODY : named === undefined ? undefined : idOf(named, "monitor");

@@ -3,8 +3,9 @@
 
 import { asInput } from "../../../../client/modules/assets.ts";
 import type { ClientExtension } from "../../../../client/modules/client.ts";
-import { checkKeys, inputError } from "../../../../client/modules/errors.ts";
+import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
+import { proveLatestEntry } from "../../../../client/modules/latest_proof.ts";
 import { ownOpening } from "../../../../client/modules/own_opening.ts";
 import { formatPercent, parsePercent } from "../../../../client/units.ts";
 import { findMarket, formatGrains, formatSize, parseSize } from "../../../client/catalog.ts";
@@ -22,6 +23,7 @@ import {
 } from "../../margin/client/accounts.ts";
 import { grainsOf, type OfAnyAccount } from "../../margin/client/context.ts";
 import { capOf } from "../../margin/client/venue.ts";
+import { oracles as oraclesApi } from "../../oracles/api.ts";
 import { oracles } from "../../oracles/client/index.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import type { lending as api } from "../api.ts";
@@ -180,6 +182,8 @@ async function repay(context: LendingContext, request: Parameters<LendingClient[
   return deposit(context, { ...request, subaccount: id.subaccount, amount: request.amount === "all" ? debt : request.amount });
 }
 
+const PROVING = { what: "The collateral's feed could not be proven" };
+
 async function setCollateral(context: LendingContext, terms: CollateralTerms): Promise<Governed> {
   checkKeys(
     terms,
@@ -192,6 +196,12 @@ async function setCollateral(context: LendingContext, terms: CollateralTerms): P
   const known = listed.find((each) => each.spot.market === spot.market)?.stored.symbol;
   const feed = await context.client.use(oracles).oracles.feed(symbol ?? known ?? `${spot.base.symbol}/${spot.quote.symbol}`);
   if (known !== undefined && known !== feed.symbol) throw inputError(`${spot.base.symbol} follows the feed ${known}, which never changes.`);
+  if (symbol === undefined && known !== undefined && context.client.provesTerms) {
+    const listing = await proveLatestEntry(context.lending.listings, { market: spot.market });
+    const number = orThrow(listing, PROVING).value?.feed;
+    const followed = number && orThrow(await context.client.use(oraclesApi).oracles.terms.prove({ feed: number }), PROVING).value?.symbol;
+    if (followed !== known) throw inputError(`The node names a false feed for ${spot.symbol}. Use another node.`);
+  }
   const haircutPpm = asInput(() => parsePercent(String(haircut), "the haircut"));
   const { jumpLimit = "0%" } = (await context.client.use(oracles).oracles.list()).find((each) => each.symbol === feed.symbol) ?? {};
   const least = Math.max(bounds.HAIRCUT_PPM_MIN, parsePercent(jumpLimit, "the jump limit"));

@@ -7,6 +7,7 @@ import { clientOf, type Nodes, plainDoneOf } from "../../../client/dashboard/cus
 import { openSubaccount } from "../../../client/market_operations.ts";
 import { MarketsContext } from "../../../client/markets/context.ts";
 import { margin } from "../../margin/api.ts";
+import { requireAsset } from "../../margin/client/proven_asset.ts";
 import { lending } from "../api.ts";
 import { provenShares } from "../client/proven_shares.ts";
 import { sharesFor } from "../client/views.ts";
@@ -46,6 +47,7 @@ async function send(context: MarketsContext, { name, fields }: LendingAct): Prom
   const subaccount = Number(fields.subaccount);
   const isNew = name === "post" && (await context.subaccount(context.own({ subaccount }))) === undefined;
   const lender = { owner: context.account, asset: Number(fields.asset) };
+  if (name === "withdraw") await requireAsset(context.client, { owner: lender.owner, subaccount }, lender.asset);
   const input =
     name === "redeem"
       ? { asset: lender.asset, shares: sharesFor(await provenShares(context.client, lender), Number(fields.grains)) }

@@ -16,6 +16,7 @@ import {
   type PurposeName,
   subaccountOf,
 } from "./context.ts";
+import { requireAsset } from "./proven_asset.ts";
 import type { MarginAccountId } from "./views.ts";
 
 export type MarginRequest<Fields = unknown> = Fields & OfMarginAccount & OperationOptions;
@@ -50,7 +51,9 @@ export async function deposit(context: MarginContext, request: MarginDeposit): P
   const id = ownAccount(context, await context.chosenBy({ subaccount: given, for: purpose }));
   const { operations } = context.module;
   const setting = mode === undefined ? [] : [operations.setMode({ subaccount: id.subaccount, mode: modeOf(mode) })];
-  const asset = await context.asset(name ?? (await context.health(id))?.asset);
+  const own = name === undefined ? (await context.health(id))?.asset : undefined;
+  if (own !== undefined) await requireAsset(context.client, id, own);
+  const asset = await context.asset(name ?? own);
   const grains = grainsOf(asset, amount, "amount");
   const moving = operations.deposit({ subaccount: id.subaccount, asset: asset.asset, grains });
   const receipt = await context.send([...(await openingOf(context, id)), moving, ...setting], { ...how, debits: [asset.asset] });

@@ -56,7 +56,7 @@ export async function placePerpetual(context: MarginContext, side: Side, request
   // It says what to do if the subaccount holds no margin.
   const [state] = await Promise.all([
     stateOf(context, request.market, { account, readBook: bookReaderFor(request) }),
-    context.funded(account),
+    context.reported(account),
   ]);
   const { market } = state;
   const { size, sizeMax, isCovered } = await provenPreview(context, state, {
@@ -90,7 +90,7 @@ export async function cancelWithBrackets(context: MarginContext, request: Cancel
   if (found.status === "rejected") await requireNoUnlinkedExits(context, request, { receipt, cause: found.reason });
   if (found.status === "rejected" || found.value === undefined) return receipt;
   const { account, entries } = found.value;
-  const { triggers: open } = await context.funded(account);
+  const { triggers: open } = await context.reported(account);
   async function unusedOf(entry: Entry): Promise<readonly StoredTrigger[]> {
     const market = await context.market(entry.market);
     // Only the end of the entry counts. An index that lags would hide a fill, and the position would lose its stop.
@@ -112,7 +112,7 @@ export async function amendPerpetual(context: MarginContext, request: Amendment)
   const { market, owner, old: resting, order, keptSize, how } = await amendedOf(context, request);
   const account = { owner: owner.owner, subaccount: owner.number };
   const old = placedOfOrder(resting, owner.number);
-  const exits = exitsOf(old, (await context.funded(account)).triggers);
+  const exits = exitsOf(old, (await context.reported(account)).triggers);
   // An exit that is resized is signed with all its terms.
   const bracket = request.size === undefined ? exits : await Promise.all(exits.map((each) => provenTrigger(context, account, each)));
   // Neither rule is read unless it matters.

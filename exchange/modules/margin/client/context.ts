@@ -25,6 +25,7 @@ import { hasSegregation, SEGREGATION_VERSION } from "../versions.ts";
 import { type TriggerPlacement, triggerCallOf } from "./calls.ts";
 import { FOR_PLACING } from "./earlier_chains.ts";
 import { PendingEntries } from "./pending_entries.ts";
+import { requireAsset } from "./proven_asset.ts";
 import {
   ISOLATED_SUBACCOUNTS_FROM,
   isolatedIn,
@@ -51,6 +52,8 @@ export interface ForPurpose {
 }
 
 export type OwnedAccount = Output<"ownerAccounts">["accounts"][number];
+
+type Funded = Output<"health"> & { readonly quote: TradedAsset };
 
 type OfMarket = { readonly market?: MarketName | undefined };
 
@@ -274,16 +277,23 @@ export class MarginContext extends MarketsContext {
     return orThrow(await this.module.health(id, how), { what: "The margin account could not be read" }).value;
   }
 
-  /** Throws ClientError "badInput" if the subaccount is no margin account. */
-  async funded(id: MarginAccountId): Promise<Output<"health"> & { readonly quote: TradedAsset }> {
+  /** The node's word. Throws ClientError "badInput" if the subaccount is no margin account. */
+  async reported(id: MarginAccountId): Promise<Funded> {
     const health = await this.healthForOrder(id);
     if (health === undefined) throw inputError(await this.lookUp(({ markets }) => noMarginMessage(id.subaccount, markets)));
     return { ...health, quote: await this.lookUp((catalog) => findTradedAsset(catalog, health.asset)) };
   }
 
-  /** The account's asset, and its position in a market, negative if short. Throws as `funded` does. */
+  /** The same with a proven `quote`, by which an amount may be scaled (CL60). */
+  async funded(id: MarginAccountId): Promise<Funded> {
+    const health = await this.reported(id);
+    await requireAsset(this.client, id, health.asset);
+    return health;
+  }
+
+  /** The account's asset, and its position in a market, negative if short. Throws as `reported` does. */
   async position(id: MarginAccountId, market: number): Promise<{ readonly quote: TradedAsset; readonly lots: number }> {
-    const { quote, positions } = await this.funded(id);
+    const { quote, positions } = await this.reported(id);
     return { quote, lots: positions.find((each) => each.market === market)?.size ?? 0 };
   }
 }

@@ -2,6 +2,7 @@
 
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions } from "../../../../client/modules/interface.ts";
+import { proveLatestEntry } from "../../../../client/modules/latest_proof.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { findTradedAsset, formatGrains } from "../../../client/catalog.ts";
 import { SEND_KEYS } from "../../../client/markets/context.ts";
@@ -39,8 +40,10 @@ export async function withdrawFund(context: MarginContext, request: FundWithdraw
     if (contracts.some(({ fund }) => fund.subaccount === subaccount))
       throw inputError(`The perpetual on ${symbol} is still listed. Settle it first.`);
     const cash = (await context.health({ owner: moduleAccountOf(margin.id), subaccount }))?.cash ?? 0;
-    if (cash > 0)
-      return { ...(await govern(client, module.operations.withdrawFund({ feed, asset }), how)), amount: formatGrains(quote, cash) };
+    if (cash <= 0) continue;
+    if (client.provesTerms && orThrow(await proveLatestEntry(client.use(oracles).oracles.terms, { feed }), READ).value?.symbol !== symbol)
+      throw inputError(`The node lists feed ${feed} as ${symbol}, and the certified state does not. Use another node.`);
+    return { ...(await govern(client, module.operations.withdrawFund({ feed, asset }), how)), amount: formatGrains(quote, cash) };
   }
   throw inputError(`No insurance fund of ${symbol} holds any ${quote.symbol}.`);
 }

@@ -157,7 +157,7 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   checkOptions(terms, version);
   if (rests === true) await requireFeature(context, "restingTriggers", "A trigger whose remainder rests");
   const [{ market, stored }, account] = await Promise.all([context.contract(name), context.accountOf({ subaccount, market: name })]);
-  const { positions, triggers } = await context.funded(account);
+  const { positions, triggers } = await context.reported(account);
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   if (followsPosition === true && size !== undefined && position !== 0)
     throw inputError("A trigger that follows its position takes no size.");
@@ -186,7 +186,7 @@ export async function amendTrigger(context: MarginContext, request: TriggerChang
   const { owner, subaccount } = await context.accountOf({ subaccount: given });
   // The orders are read first, so that a fill in between counts as cover.
   const { orders = [] } = (await context.subaccount({ owner, number: subaccount })) ?? {};
-  const health = await context.funded({ owner, subaccount });
+  const health = await context.reported({ owner, subaccount });
   const listed = health.triggers.find((each) => each.id === id);
   if (listed === undefined) throw notSent("orderNotFound", noTriggerMessage(id));
   const old = await provenTrigger(context, { owner, subaccount }, listed);

@@ -171,7 +171,7 @@ export async function backstops(context: MarginContext): Promise<readonly Backst
 export async function notices(context: MarginContext, given: OfAnyAccount = {}): Promise<readonly MarginNotice[]> {
   checkKeys(given, ["owner", "subaccount"], "notices({ subaccount: 2 })");
   const id = await context.accountOf(given);
-  const { quote } = await context.funded(id);
+  const { quote } = await context.reported(id);
   const { events } = context.module;
   const filter = { where: { owner: id.owner }, count: PAGE_COUNT_MAX };
   const [called, toppedUp, liquidating, closed] = await Promise.all([

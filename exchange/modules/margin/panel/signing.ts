@@ -24,6 +24,7 @@ import { exitsOf } from "../client/exits.ts";
 import { type Placed, placedOfOrder, placedOfTrigger, storedTriggerOf } from "../client/order_terms.ts";
 import { PendingEntries } from "../client/pending_entries.ts";
 import { cancelTriggerOf, type Operations, type Plan, planChange, planPlacement, type Rules, sealingOf } from "../client/planner.ts";
+import { requireAsset } from "../client/proven_asset.ts";
 import { provenPlaced, provenTrigger } from "../client/proven_terms.ts";
 import type { Act, Sent, SignedTask, Step } from "./tasks.ts";
 
@@ -209,6 +210,7 @@ const linkedSlotsOf = (operations: Operations): Operations =>
 async function move({ context, owner, subaccount }: Sender, { from, to, asset, grains }: Act & { type: "move" }): Promise<Sent> {
   const operations: Operations[number][] = [];
   if (from !== "main") {
+    if (from !== "spot") await requireAsset(context.client, { owner, subaccount }, asset);
     operations.push(...(await ownOpening(context.client, { asset })));
     operations.push(from === "spot" ? withdraw({ asset, grains }) : { api: margin, name: "withdraw", input: { subaccount, grains } });
   }

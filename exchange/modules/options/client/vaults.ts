@@ -2,7 +2,9 @@
 
 import { asInput } from "../../../../client/modules/assets.ts";
 import { checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
+import { fail } from "../../../../client/modules/failures.ts";
 import type { OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
+import { proveLatestEntry } from "../../../../client/modules/latest_proof.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { findTradedAsset, formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
@@ -11,6 +13,7 @@ import { readMarkets } from "../../../client/terms.ts";
 import { keysOf, type MarginRequest, type Moved, openingOf, ownAccount } from "../../margin/client/accounts.ts";
 import { grainsOf, subaccountOf } from "../../margin/client/context.ts";
 import { type MarginOrderResult, place } from "../../margin/client/orders.ts";
+import { requireAsset } from "../../margin/client/proven_asset.ts";
 import { TENOR_DAYS_MAX, VAULT_BATCH_MS_MIN } from "../wire/series.ts";
 import { type OptionsContext, READ } from "./context.ts";
 import { type Output, type StoredVault, type VaultView, vaultViewOf } from "./views.ts";
@@ -68,6 +71,18 @@ async function read(context: OptionsContext, vault: number, owner = context.clie
   return { stored, asset: await context.lookUp((catalog) => findTradedAsset(catalog, stored.asset)) };
 }
 
+/** CL60: the asset scales an amount, and the chain applies a vault's rules only to the orders of its true subaccount. */
+async function readProven(context: OptionsContext, vault: number): ReturnType<typeof read> {
+  const found = await read(context, vault);
+  if (!context.client.provesTerms) return found;
+  const { owner, subaccount, asset } = found.stored;
+  const { value } = orThrow(await proveLatestEntry(context.options.vaultTerms, { vault }), READ);
+  if (value?.owner !== owner || value.subaccount !== subaccount)
+    orThrow(fail("unprovenTerms", `The node reports false terms for vault ${vault}. Use another node.`), READ);
+  await requireAsset(context.client, { owner, subaccount }, asset);
+  return found;
+}
+
 export async function vault(context: OptionsContext, number: number, owner: string | undefined): Promise<VaultHolding> {
   const { stored, asset } = await read(context, number, owner);
   const view = await context.lookUp((catalog) => vaultViewOf(catalog, stored, stored.timeMs));
@@ -79,7 +94,7 @@ export async function openVault(context: OptionsContext, request: NewVault): Pro
   const { underlying, amount, tenorDays = 7, vaultSubaccount, subaccount, ...how } = request;
   wholeNumberOf(tenorDays, "tenorDays", TENOR_DAYS_MAX + 1);
   const from = ownAccount(context, subaccount);
-  const [{ market: perpetual, quote }] = await Promise.all([context.perpetual(underlying), context.funded(from)]);
+  const [{ market: perpetual, quote }] = await Promise.all([context.perpetual(underlying), context.reported(from)]);
   const grains = grainsOf(quote, amount, "amount");
   const id = ownAccount(context, subaccountOf(vaultSubaccount ?? (await freeSubaccountOf(context)), "vaultSubaccount"));
   const opening = context.options.operations.openVault({ subaccount: id.subaccount, from: from.subaccount, perpetual, tenorDays, grains });
@@ -99,7 +114,7 @@ export async function joinVault(context: OptionsContext, request: MarginRequest<
   checkKeys(request, keysOf("vault", "amount"), 'joinVault({ vault: 1, amount: "500" })');
   const { vault: number, amount, subaccount, ...how } = request;
   const id = ownAccount(context, subaccount);
-  const [{ asset }] = await Promise.all([read(context, number), context.funded(id)]);
+  const [{ asset }] = await Promise.all([readProven(context, number), context.reported(id)]);
   const grains = grainsOf(asset, amount, "amount");
   const receipt = await context.send([context.options.operations.joinVault({ subaccount: id.subaccount, vault: number, grains })], how);
   return { ...receipt, amount: `${formatGrains(asset, grains)} ${asset.symbol}` };
@@ -112,7 +127,7 @@ export async function leaveVault(
   checkKeys(request, keysOf("vault", "shares"), "leaveVault({ vault: 1 })");
   const { vault: number, shares: given = "all", subaccount, ...how } = request;
   const id = ownAccount(context, subaccount);
-  const { stored, asset } = await read(context, number);
+  const { stored, asset } = await readProven(context, number);
   const shares = given === "all" ? stored.held : grainsOf(asset, given, "shares");
   if (shares === 0 || shares > stored.held) throw inputError(`You hold ${formatGrains(asset, stored.held)} shares of vault ${number}.`);
   const receipt = await context.send([context.options.operations.leaveVault({ subaccount: id.subaccount, vault: number, shares })], how);
@@ -123,7 +138,7 @@ export async function leaveVault(
 export async function sellPuts(context: OptionsContext, request: PutSale): Promise<MarginOrderResult> {
   checkKeys(request, ["vault", "market", "size", "price", ...SEND_KEYS], 'sellPuts({ vault: 1, market: "BTC-25DEC26-55000-P" })');
   const { vault: number, market: name, size, price, ...how } = request;
-  const [{ stored }, market] = await Promise.all([read(context, number), context.market(name)]);
+  const [{ stored }, market] = await Promise.all([readProven(context, number), context.market(name)]);
   const { subaccount } = stored;
   const own = await context.accountOf({ subaccount });
   if (own.owner !== stored.owner || own.subaccount !== subaccount)

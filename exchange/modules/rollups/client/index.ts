@@ -9,6 +9,7 @@ import { ClientError, checkKeys, inputError, orThrow } from "../../../../client/
 import type { OperationOptions, ReadOptions, Receipt } from "../../../../client/modules/interface.ts";
 import { chainOf } from "../../../../client/modules/reads.ts";
 import { idOf, type Session } from "../../../../client/modules/session.ts";
+import type { Genesis } from "../../../../types/genesis.ts";
 import { program } from "../../programs/client/index.ts";
 import { rollups as api } from "../api.ts";
 import { ROLLUP_DEFAULTS, ROLLUP_LISTED_MAX } from "../wire/terms.ts";
@@ -27,7 +28,8 @@ export interface NewRollup {
   readonly code: Uint8Array | string;
   /** The account that may post calls. Default: the client's. */
   readonly sequencer?: string | undefined;
-  /** What a claim locks, as a decimal of the fee asset. Default: the chain's minimum. */
+  /** What a claim locks, as a decimal of the fee asset. Default: the chain's minimum, which a client that proves terms (CL60) takes
+   *  only from the genesis. */
   readonly bond?: string | undefined;
   /** How long a claim can be disputed. Default: an hour. */
   readonly periodMs?: number | undefined;
@@ -78,6 +80,12 @@ export const rollup: ClientExtension<"rollup", RollupClient> = {
 
 const TERMS = ["code", "sequencer", "bond", "periodMs", "forceMs", "fuelPerSecond", "args", "fuel"] satisfies (keyof NewRollup)[];
 
+/** CL60: of a module's parameters, only those in the genesis are proven. */
+function plannedBondOf({ plan }: Pick<Genesis, "plan">): bigint | undefined {
+  const bytes = plan?.modules.find(({ id }) => id === api.id)?.parameters;
+  return bytes?.length === api.parameters.bytes ? api.parameters.decode(bytes, 0)?.bondMin : undefined;
+}
+
 async function create(
   { client, session }: { readonly client: Client; readonly session: Session },
   given: NewRollup,
@@ -88,7 +96,12 @@ async function create(
   const { periodMs = ROLLUP_DEFAULTS.periodMs, forceMs = ROLLUP_DEFAULTS.forceMs, fuelPerSecond = ROLLUP_DEFAULTS.fuelPerSecond } = given;
   const sequencer = idOf(given.sequencer ?? client.account ?? "", "sequencer");
   const { bondMin = 0n, periodMsMin = 0 } = orThrow(await raw.status({}), READ_ROLLUP).value ?? {};
-  const { feeAsset } = (await chainOf(session)).genesis.parameters;
+  const { genesis } = await chainOf(session);
+  const { feeAsset } = genesis.parameters;
+  if (given.bond === undefined && client.provesTerms && bondMin !== plannedBondOf(genesis))
+    throw inputError(
+      `The node names a least bond of ${describeUnits(bondMin, await client.asset())}, which nothing proves. Give the bond.`,
+    );
   const { asset, amount: bond } = given.bond === undefined ? { asset: feeAsset, amount: bondMin } : await amountOf(client, given.bond);
   // Before the upload, whose deposit stays locked.
   if (asset !== feeAsset || bond < bondMin || !(periodMs >= periodMsMin)) {

@@ -27,7 +27,7 @@ import {
   venueAnnouncementOf,
 } from "../../../types/venue/announcement.ts";
 import { ALL_ANNOUNCEMENTS, venue as api, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
-import { announcedAdmissionsOf } from "../wire/description.ts";
+import { provenAdmissionsOf, provenFeedOf } from "./proven_names.ts";
 import {
   entrustingOf,
   feeAccountChangeOf,
@@ -171,17 +171,20 @@ async function prove(client: Client, given: number, options?: ReadOptions): Prom
   const { value, height } = orThrow(await raw.announcements.prove({ announcement }, options), READING);
   if (value === undefined) throw inputError(`No announcement ${announcement} is waiting. It has run, expired or been struck out.`);
   const state = await readState(client, { ...options, minHeight: height });
-  const others = state.announcements.filter((each) => each.announcement !== announcement);
-  return (await viewOf(client, { ...state, announcements: [...others, { announcement, ...value }] })).announcements.at(
-    -1,
-  ) as AnnouncementView;
+  const [{ traded }, announced, feed] = await Promise.all([
+    readCatalog(client),
+    provenAdmissionsOf(client, state),
+    provenFeedOf(client, value),
+  ]);
+  const alone = { ...state, announcements: [{ announcement, ...value }] };
+  return (await viewOf(client, alone, { admissions: [...traded, ...announced], feed })).announcements[0] as AnnouncementView;
 }
 
 async function listingIn(client: Client, request: Parameters<VenueClient["announceMarket"]>[0]): Promise<readonly Operation[]> {
   checkKeys(request, ["symbol", "tick", "lot", "minimum"], 'announceMarket({ symbol: "ETH/USD", tick: "0.01", lot: "0.001" })');
   const [catalog, state] = await Promise.all([readCatalog(client), readState(client)]);
   // Of two admissions of one asset the first counts.
-  const admitted = [...catalog.traded, ...announcedAdmissionsOf(state.announcements)].reverse();
+  const admitted = [...catalog.traded, ...(await provenAdmissionsOf(client, state))].reverse();
   const { assets, markets } = listingOf(request, { catalog, rules: rulesIn(catalog), admitted });
   return [...assets.map(admitAsset), ...markets.map((terms) => openMarket({ market: 0, ...terms }))];
 }

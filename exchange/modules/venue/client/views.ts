@@ -75,9 +75,14 @@ export async function readEnacted(client: Client, options?: ReadOptions): Promis
 
 export const readCatalog = (client: Client): Promise<Catalog> => readMarkets(client, (rpc) => rpc.catalog());
 
-export async function viewOf(client: Client, state: VenueState & { readonly height: Height }): Promise<VenueView> {
+/** `proven` replaces the names that are the node's word. */
+export async function viewOf(
+  client: Client,
+  state: VenueState & { readonly height: Height },
+  proven?: Partial<ChainNames>,
+): Promise<VenueView> {
   const { threshold, guardian, delayMs, height, timeMs } = state;
-  const names = state.announcements.length === 0 ? undefined : await namesOf(client, state);
+  const names = state.announcements.length === 0 ? undefined : { ...(await namesOf(client, state)), ...proven };
   const announcements = state.announcements.map(({ announcement, isApproved, dueMs, ...each }) => ({
     announcement,
     ...describeAnnouncement(each, names as ChainNames),
