@@ -123,7 +123,7 @@ t.test("CL60: a node chooses neither the feed of collateral nor the fund that is
   await t.rejects(client.margin.withdrawFund({ feed: "OLD/USD", ...OPEN }), /the certified state does not/);
 });
 
-t.test("BR46: no node chooses the chain that a bridge trusts, or the home of a voucher", async (t) => {
+t.test("BR1: no node chooses the chain that a bridge trusts, or the home of a voucher", async (t) => {
   const { honest, behind, fixture } = await openLab(t, { signers: signersWith(1), later: [{ state: bridgesState, parameters: BRIDGES }] });
   const open = (end) => honest.use(bridges).bridges.open({ name: "link", ...end }, OPEN);
   await t.rejects(open({ peer: honest }), /--peer-chain ID, or `peerChain`/);
