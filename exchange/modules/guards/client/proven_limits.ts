@@ -6,6 +6,7 @@ import { fail, withAdvice } from "../../../../client/modules/failures.ts";
 import { proveLatestEntry } from "../../../../client/modules/latest_proof.ts";
 import { rememberingBls } from "../../../../client/runtime_bls.ts";
 import { verifySlot } from "../../../client/market_proof.ts";
+import { readMarkets } from "../../../client/terms.ts";
 import type { Guarded, GuardsContext } from "./context.ts";
 
 /** The subaccount with its limits in a certified state that includes the client's writes. Throws ClientError. */
@@ -22,7 +23,7 @@ export async function withProvenLimits({ client, module }: GuardsContext, report
 }
 
 function provenSlot(client: Client, { owner, subaccount: number }: Guarded["id"]): Promise<number> {
-  return client.read<number>(async (rpc, _, light, minHeight) => {
+  return readMarkets<number>(client, async (rpc, _, light, minHeight) => {
     const shown = await rpc.subaccount({ owner, number });
     if (!shown.ok) return shown;
     const { certified } = shown.value;
