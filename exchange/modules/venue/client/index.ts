@@ -27,7 +27,7 @@ import {
   venueAnnouncementOf,
 } from "../../../types/venue/announcement.ts";
 import { ALL_ANNOUNCEMENTS, venue as api, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
-import { provenAdmissionsOf, provenFeedOf } from "./proven_names.ts";
+import { provenAdmissionsOf } from "./proven_names.ts";
 import {
   entrustingOf,
   feeAccountChangeOf,
@@ -39,7 +39,17 @@ import {
   type TickChange,
   tickChangeOf,
 } from "./terms.ts";
-import { type AnnouncementView, type EnactedView, READING, readCatalog, readEnacted, readState, type VenueView, viewOf } from "./views.ts";
+import {
+  type AnnouncementView,
+  type EnactedView,
+  provenFeedOf,
+  READING,
+  readCatalog,
+  readEnacted,
+  readState,
+  type VenueView,
+  viewOf,
+} from "./views.ts";
 
 type Announceable = ModuleOperation | Operation;
 

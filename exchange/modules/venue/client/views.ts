@@ -3,6 +3,7 @@
 import type { Client } from "../../../../client/modules/client.ts";
 import { inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { ReadOptions } from "../../../../client/modules/interface.ts";
+import { proveLatestEntry } from "../../../../client/modules/latest_proof.ts";
 import { symbols } from "../../../../types/assets/symbols.ts";
 import type { AccountId, Height } from "../../../../types/ids.ts";
 import { markets } from "../../../../types/markets/declaration.ts";
@@ -11,7 +12,7 @@ import { localErrorOf } from "../../../../types/modules/result_codes.ts";
 import { createCodeNames } from "../../../../types/transactions/result_codes.ts";
 import type { Catalog } from "../../../client/catalog.ts";
 import { readMarkets } from "../../../client/terms.ts";
-import { approversOf, decodeKeys, VENUE_OPERATIONS } from "../../../types/venue/announcement.ts";
+import { type Announced, approversOf, decodeKeys, VENUE_OPERATIONS } from "../../../types/venue/announcement.ts";
 import { venue as api, type VenueState } from "../../../types/venue/venue.ts";
 import { margin } from "../../margin/api.ts";
 import { options as series } from "../../options/api.ts";
@@ -91,6 +92,15 @@ export async function viewOf(
     dueMs,
   }));
   return { keys: decodeKeys(state.keys), threshold, guardian, delayMs, announcements, height, timeMs };
+}
+
+/** CL60: the proven symbol and decimals of the feed that an operation of margin names. */
+export async function provenFeedOf(client: Client, { module, operation, payload }: Announced): Promise<ChainNames["feed"]> {
+  const layout = module === margin.id ? Object.values(margin.operations).find(({ number }) => number === operation) : undefined;
+  const input = layout?.bytes === payload.length ? layout.decode(payload, 0) : undefined;
+  if (input === undefined || !("feed" in input)) return () => undefined;
+  const { value } = orThrow(await proveLatestEntry(client.use(oracles).oracles.terms, { feed: Number(input.feed) }), READING);
+  return (feed) => (feed === input.feed ? value : undefined);
 }
 
 async function namesOf(client: Client, { announcements }: VenueState): Promise<ChainNames> {
