@@ -5,8 +5,9 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import { DatabaseSync } from "node:sqlite";
 import { json } from "node:stream/consumers";
-import type { Client, ReplicatedEntry } from "../client/index.ts";
-import { ReplicaError, replicate, whyForeignHost, withoutForeignWal } from "../scripts/entries/node.ts";
+import type { Client } from "../client/index.ts";
+import { whyForeignHost, withoutForeignWal } from "../scripts/entries/node.ts";
+import { ReplicaError, type ReplicatedEntry, replicate } from "../scripts/entries/replicate.ts";
 
 type Reply = readonly [status: number, body: object];
 

@@ -10,8 +10,6 @@ import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 export type { ConfigFile as NodeConfig } from "../../node/config/config.ts";
 export type { NodeEnd, NodeLogger } from "../../node/embedded/interface.ts";
 export { whyForeignHost } from "../../node/rpc/http/host_check.ts";
-export { replicate } from "../../replicate/index.ts";
-export { ReplicaError } from "../../replicate/interface.ts";
 export { withoutForeignWal } from "../../storage/files/foreign_wal.ts";
 export type { ReplicaNetworkOptions };
 

@@ -85,7 +85,7 @@ t.test("recordsOf: an empty cell, and a comma between quotes", async (t) => {
 t.test("listVectors: has a source for every file and folder that a test names", async (t) => {
   const files = listVectors().map(({ file }) => file);
   const pattern = '(readVectors(<.*>)?|readVectorText|vectorPath)\\("[^"]+"';
-  const calls = execFileSync("grep", ["-rhoE", pattern, "test", "modules"], { cwd: PROJECT_ROOT, encoding: "utf8" });
+  const calls = execFileSync("grep", ["-rhoE", pattern, "test", "modules", "exchange"], { cwd: PROJECT_ROOT, encoding: "utf8" });
   const names = calls.match(/(?<=\(")[^"]+/g);
   t.ok(names.length > 20);
   t.strictSame(
