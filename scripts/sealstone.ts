@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-
 /** The package's one command. A large command, such as `testnet`, is a script with its own options; `program.ts` has the others. */
 
 import process from "node:process";

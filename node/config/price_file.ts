@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { usageFailure } from "../../command/failure.ts";
 import { InputError } from "../../types/assets/units.ts";
 import { sizeText } from "../../types/file_limits.ts";
-import { type PriceTable, parsePriceTable } from "./csv/price_table.ts";
+import { type PriceTable, parsePriceTable } from "./price_table.ts";
 import { decodeText, readBytes, tableBytesMax } from "./text_file.ts";
 
 /** It and `series` of its result throw CommandFailure, which names the file. */

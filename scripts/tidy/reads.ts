@@ -10,11 +10,11 @@ const OWN_PATH = /import\.meta|\b(PROJECT|PACKAGE)_ROOT\b|^["`]\/(proc|sys)\//;
 const EXEMPT: readonly RegExp[] = [
   // Tests, benchmarks, examples and the contributors' tools.
   /(^|\/)(test|bench|examples)\//,
-  /^scripts\/(docs|gate|package|tidy|vectors)\/|^scripts\/(coverage|chaos\/list|chaos\/options)\.ts$|^simulator\/mutants\//,
+  /^scripts\/(docs|gate|package|tidy|vectors)\/|^scripts\/coverage\.ts$|^simulator\/mutants\//,
   // These read what the same run wrote.
   /^chaos\/replay\/fresh_process\.ts$|^testnet\/(builders|disk|faults|kernel|trace)\/|^testnet\/scenarios\/injector\.ts$/,
   // These read installed packages and the built pages.
-  /^(cli\/site\/serve|modules\/custody\/commands\/evm\/compile|command\/peers|node\/dashboard\/files)\.ts$/,
+  /^(cli\/(chaos\/list|site\/serve)|modules\/custody\/commands\/evm\/compile|command\/peers|node\/dashboard\/files)\.ts$/,
   // A running testnet writes its address into a folder of its own.
   /^command\/testnet_registry\.ts$/,
 ];

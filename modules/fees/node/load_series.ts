@@ -1,8 +1,8 @@
 /** FE12: reads a series of load from a CSV file. Each row is one step, and its load is the sum of its columns. */
 
 import { messageOf, systemCodeOf, usageFailure } from "../../../command/failure.ts";
-import type { PricePoint } from "../../../node/config/csv/price_table.ts";
 import { decodePriceFile } from "../../../node/config/price_file.ts";
+import type { PricePoint } from "../../../node/config/price_table.ts";
 import { tableBytesMax } from "../../../node/config/text_file.ts";
 import { readWithinSync } from "../../../storage/files/read_within.ts";
 import { LARGE_FILE_BYTES_MAX } from "../../../types/file_limits.ts";

@@ -7,7 +7,7 @@ import { csvTextOf } from "../../../../node/config/price_file.ts";
 import { readBytes, tableBytesMax } from "../../../../node/config/text_file.ts";
 import { InputError } from "../../../../types/assets/units.ts";
 import { type Evaluation, evaluate, isDetectorBetter } from "../detector/evaluation.ts";
-import { parseRecording, withOwners } from "../detector/recording.ts";
+import { parseRecording, withOwners } from "./recording.ts";
 import { type SurveilOptions, trainingOf } from "./surveil_options.ts";
 
 const CASES_PER_KIND = 50;

@@ -4,13 +4,13 @@ import { existsSync, readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import t from "tap";
 import { vectorPath } from "../../../../test/support/vectors.ts";
+import { parseRecording, withOwners } from "../commands/recording.ts";
 import { messageOf } from "../commands/surveil_node.ts";
 import { evaluate, isDetectorBetter } from "../detector/evaluation.ts";
 import { FEATURES, windowsOf } from "../detector/features.ts";
 import { Reversals } from "../detector/flow.ts";
 import { ruleMeasuresOf } from "../detector/plain_rules.ts";
 import { seededRandom } from "../detector/random.ts";
-import { parseRecording, withOwners } from "../detector/recording.ts";
 import { Surveillance } from "../detector/surveillance.ts";
 
 const NASDAQ = vectorPath("markets/nasdaq-aapl-messages.csv.gz");

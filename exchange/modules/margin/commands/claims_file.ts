@@ -2,7 +2,7 @@
 
 import { asInput } from "../../../../client/modules/assets.ts";
 import { usageFailure } from "../../../../command/failure.ts";
-import { parseCsv } from "../../../../node/config/csv/csv.ts";
+import { parseCsv } from "../../../../node/config/csv_text.ts";
 import { isZero } from "../../../client/markets/context.ts";
 import type { LossesView } from "../client/losses.ts";
 import type { Repayment } from "../client/repayments.ts";

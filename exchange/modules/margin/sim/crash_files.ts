@@ -1,8 +1,8 @@
 /** Reads the prices and sizes of a replayed crash from CSV files. Errors are CommandFailures that name the file. */
 
 import { usageFailure } from "../../../../command/failure.ts";
-import { type PricePoint, pointAt } from "../../../../node/config/csv/price_table.ts";
 import { readPriceFile } from "../../../../node/config/price_file.ts";
+import { type PricePoint, pointAt } from "../../../../node/config/price_table.ts";
 import { CRASH_CONTRACTS_MAX } from "./crash_market.ts";
 
 /** A week. */

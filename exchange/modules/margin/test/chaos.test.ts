@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import t from "tap";
-import { pointAt } from "../../../../node/config/csv/price_table.ts";
 import { readPriceFile } from "../../../../node/config/price_file.ts";
+import { pointAt } from "../../../../node/config/price_table.ts";
 import { runScenario } from "../../../../simulator/run.ts";
 import { findScenario, modules } from "../../../../test/support/simulator.ts";
 import { vectorPath } from "../../../../test/support/vectors.ts";

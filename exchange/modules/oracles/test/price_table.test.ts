@@ -3,8 +3,8 @@
 import { gzipSync } from "node:zlib";
 import t from "tap";
 import { createStream } from "../../../../chaos/trace/streams.ts";
-import { parsePriceTable } from "../../../../node/config/csv/price_table.ts";
 import { decodePriceFile } from "../../../../node/config/price_file.ts";
+import { parsePriceTable } from "../../../../node/config/price_table.ts";
 import { tableBytesMax } from "../../../../node/config/text_file.ts";
 import { planFeeds } from "../sim/testnet/options.ts";
 import { replayedFeeds, walkingFeeds } from "../sim/testnet/price_paths.ts";

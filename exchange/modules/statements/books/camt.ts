@@ -2,8 +2,8 @@
  *
  *  iso20022.js is not used for this: it has amounts as numbers, and of the three it reads only camt.053. */
 
-import { dayAt, UTC, zoneOf } from "../../../../node/config/csv/zones.ts";
 import { InputError } from "../../../../types/assets/units.ts";
+import { dayAt, UTC, zoneOf } from "../../../../types/csv/zones.ts";
 import { type Discrepancy, type Entry, lastMsOf, sumOf, type Uncounted } from "./book.ts";
 import { type BookContent, type Posting, quoted, type ReadOptions, shortened, textOf, wantedCurrencyOf } from "./reading.ts";
 import { GERMAN_RETURN_CODES, mayBeReturn } from "./returns.ts";

@@ -1,7 +1,7 @@
 /** BR27 Finds out what the columns of a table mean, from their names. */
 
-import { zoneTextIn } from "../../../../node/config/csv/zones.ts";
 import { InputError } from "../../../../types/assets/units.ts";
+import { zoneTextIn } from "../../../../types/csv/zones.ts";
 import { withoutUnit } from "./currencies.ts";
 import { listed, quoted } from "./reading.ts";
 

@@ -1,8 +1,8 @@
 /** What the readers of outside books share: their options, the choice of one account and currency, and the check of balances. */
 
-import type { DateOrder, DecimalMark } from "../../../../node/config/csv/cells.ts";
-import type { Zone } from "../../../../node/config/csv/zones.ts";
 import { InputError } from "../../../../types/assets/units.ts";
+import type { DateOrder, DecimalMark } from "../../../../types/csv/cells.ts";
+import type { Zone } from "../../../../types/csv/zones.ts";
 import { type Discrepancy, ENTRIES_MAX, type KnownBook } from "./book.ts";
 
 export interface BookAsset {

@@ -1,6 +1,6 @@
 /** A CSV statement or a view as rows of text, and the words that their cells use for a direction and a status. */
 
-import { isMissing } from "../../../../node/config/csv/cells.ts";
+import { isMissing } from "../../../../types/csv/cells.ts";
 import type { Columns, Role } from "./columns.ts";
 import type { Value } from "./values.ts";
 

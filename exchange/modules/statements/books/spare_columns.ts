@@ -1,8 +1,8 @@
 /** BR91 Looks at the columns that got no role by their names. One that holds directions, currencies or statuses gets the role if its name
  *  agrees. Otherwise it stops the book, or puts its rows in doubt. `--columns ROLE=` says that there is none. */
 
-import { isMissing } from "../../../../node/config/csv/cells.ts";
 import { InputError } from "../../../../types/assets/units.ts";
+import { isMissing } from "../../../../types/csv/cells.ts";
 import { keyOf, parseColumnChoice, type Role } from "./columns.ts";
 import { codesOf, isCurrency, marksInName, scaleIn } from "./currencies.ts";
 import { listed, quoted, type ReadOptions, wantedCurrencyOf } from "./reading.ts";

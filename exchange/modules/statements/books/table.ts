@@ -1,8 +1,8 @@
 /** BR27 Turns the rows of a CSV statement or of a view into entries and balances. A row that cannot be read stops the whole book, because
  *  a row that is left out would be reported as a break. */
 
-import { dayAt, splitZone, UTC } from "../../../../node/config/csv/zones.ts";
 import { formatUnits, InputError } from "../../../../types/assets/units.ts";
+import { dayAt, splitZone, UTC } from "../../../../types/csv/zones.ts";
 import type { Entry, KnownBook } from "./book.ts";
 import { parseColumnChoice } from "./columns.ts";
 import {

@@ -1,7 +1,7 @@
 /** BR90 The currency, the unit and the zone of a table's rows, from wherever the table states them. */
 
-import { type Zone, zoneOf, zoneTextIn } from "../../../../node/config/csv/zones.ts";
 import { InputError } from "../../../../types/assets/units.ts";
+import { type Zone, zoneOf, zoneTextIn } from "../../../../types/csv/zones.ts";
 import { parseColumnChoice, type Role } from "./columns.ts";
 import { codesOf, isCurrency, marksInName, scaleIn, splitCurrency } from "./currencies.ts";
 import { listed, quoted, type ReadOptions, wantedCurrencyOf } from "./reading.ts";

@@ -1,8 +1,8 @@
 /** BR27 Amounts, times and references as banks and spreadsheets write them. No float takes part in an amount. */
 
-import { type DateOrder, type DecimalMark, dateMsOf, numberTextOf, SERIAL_DAYS } from "../../../../node/config/csv/cells.ts";
-import { dayAt, instantsOf, splitZone, UTC, type Zone } from "../../../../node/config/csv/zones.ts";
 import { InputError } from "../../../../types/assets/units.ts";
+import { type DateOrder, type DecimalMark, dateMsOf, numberTextOf, SERIAL_DAYS } from "../../../../types/csv/cells.ts";
+import { dayAt, instantsOf, splitZone, UTC, type Zone } from "../../../../types/csv/zones.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { DAY_MS, type Entry } from "./book.ts";
 import { splitCurrency } from "./currencies.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
-import { parseCsv } from "../../../../node/config/csv/csv.ts";
+import { parseCsv } from "../../../../node/config/csv_text.ts";
 import { holds } from "../../../../test/support/property.ts";
 import { fc } from "../../../../test/support/seeded.ts";
 import { DAY_MS, sumOf } from "../books/book.ts";

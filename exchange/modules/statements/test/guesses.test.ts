@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { readCamt } from "../books/camt.ts";
-import { readCsvStatement } from "../books/csv_statement.ts";
 import { readMt940 } from "../books/mt940.ts";
+import { readCsvStatement } from "../commands/books/csv_statement.ts";
 import { EUR, repairsFor } from "./books.ts";
 
 const OPTIONS = { asset: EUR, savedMs: Date.UTC(2030, 0) };

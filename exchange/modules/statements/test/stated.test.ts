@@ -5,7 +5,7 @@ import t from "tap";
 import { vectorPath } from "../../../../test/support/vectors.ts";
 import { sumOf } from "../books/book.ts";
 import { compare } from "../books/compare.ts";
-import { readCsvStatement } from "../books/csv_statement.ts";
+import { readCsvStatement } from "../commands/books/csv_statement.ts";
 import { bookOptionsOf } from "../commands/books/options.ts";
 import { reportOf } from "../commands/books/report_data.ts";
 import { bookOf, repairsFor } from "./books.ts";

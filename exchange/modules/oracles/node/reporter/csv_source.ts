@@ -1,7 +1,7 @@
 /** A source that replays columns of a price file, from the moment it starts. */
 
 import { pause } from "../../../../../command/pause.ts";
-import { type PricePoint, pointAt } from "../../../../../node/config/csv/price_table.ts";
+import { type PricePoint, pointAt } from "../../../../../node/config/price_table.ts";
 import type { Source } from "./source.ts";
 
 export interface CsvOptions {

@@ -2,7 +2,7 @@
 
 import { formatDuration } from "../../../../../command/duration.ts";
 import { usageFailure } from "../../../../../command/failure.ts";
-import { type PricePoint, type PriceTable, pointAt } from "../../../../../node/config/csv/price_table.ts";
+import { type PricePoint, type PriceTable, pointAt } from "../../../../../node/config/price_table.ts";
 
 export interface PricePath {
   readonly symbol: string;

@@ -6,9 +6,9 @@ import { messageOf } from "../../../../../command/failure.ts";
 import { decodeText, readBytes, tableBytesMax } from "../../../../../node/config/text_file.ts";
 import { InputError } from "../../../../../types/assets/units.ts";
 import { type CamtDocument, readCamt } from "../../books/camt.ts";
-import { readCsvStatement } from "../../books/csv_statement.ts";
 import { isMt940, readMt940 } from "../../books/mt940.ts";
 import { type BookContent, counted, quoted, shortened } from "../../books/reading.ts";
+import { readCsvStatement } from "./csv_statement.ts";
 import type { BookOptions } from "./options.ts";
 
 /** The part of fast-xml-parser that is used. */

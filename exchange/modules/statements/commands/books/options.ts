@@ -2,8 +2,8 @@
 
 import { type Command, Option } from "commander";
 import { messageOf, usageFailure } from "../../../../../command/failure.ts";
-import { fixedZoneOf, type Zone, zoneOf } from "../../../../../node/config/csv/zones.ts";
 import { InputError } from "../../../../../types/assets/units.ts";
+import { fixedZoneOf, type Zone, zoneOf } from "../../../../../types/csv/zones.ts";
 import { lastMsOf } from "../../books/book.ts";
 import { parseColumnChoice } from "../../books/columns.ts";
 import { type BookAsset, quoted, type ReadOptions } from "../../books/reading.ts";

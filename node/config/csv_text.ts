@@ -1,7 +1,7 @@
 /** Splits CSV text into rows of cells (RFC 4180), with the separators that spreadsheets write. */
 
 import { CsvError, parse } from "csv-parse/sync";
-import { InputError } from "../../../types/assets/units.ts";
+import { InputError } from "../../types/assets/units.ts";
 
 export interface CsvRow {
   /** Where the row begins, from 1. */

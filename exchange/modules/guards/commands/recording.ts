@@ -2,12 +2,12 @@
  *  They name no owners and no blocks. So each order, and each run of executions with one time, is given to a random account, and a block
  *  is 100 ms. */
 
-import { decimalMarkOf, isNumber, numberOf } from "../../../../node/config/csv/cells.ts";
-import { parseCsv } from "../../../../node/config/csv/csv.ts";
+import { parseCsv } from "../../../../node/config/csv_text.ts";
 import { InputError } from "../../../../types/assets/units.ts";
-import type { FlowMessage } from "./flow.ts";
-import { type Random, seededRandom } from "./random.ts";
-import { BLOCK_MS } from "./synthetic_cases.ts";
+import { decimalMarkOf, isNumber, numberOf } from "../../../../types/csv/cells.ts";
+import type { FlowMessage } from "../detector/flow.ts";
+import { type Random, seededRandom } from "../detector/random.ts";
+import { BLOCK_MS } from "../detector/synthetic_cases.ts";
 
 export interface RecordedMessage {
   readonly timeMs: number;

@@ -1,11 +1,11 @@
 /** Prices over time from CSV text: a header, an optional column of times, and columns of prices. The reporter, the testnet and the
  *  simulator all read their files here. */
 
-import { InputError } from "../../../types/assets/units.ts";
-import { meantHint } from "../../../types/near.ts";
-import { decimalMarkOf, isDateOrClock, isMissing, isNumber, numberOf, timesOf } from "./cells.ts";
-import { type CsvRow, parseCsv } from "./csv.ts";
-import { type Zone, zoneOf, zoneTextIn } from "./zones.ts";
+import { InputError } from "../../types/assets/units.ts";
+import { decimalMarkOf, isDateOrClock, isMissing, isNumber, numberOf, timesOf } from "../../types/csv/cells.ts";
+import { type Zone, zoneOf, zoneTextIn } from "../../types/csv/zones.ts";
+import { meantHint } from "../../types/near.ts";
+import { type CsvRow, parseCsv } from "./csv_text.ts";
 
 export interface PricePoint {
   /** Since the earliest row of the table. */

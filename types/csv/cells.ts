@@ -1,6 +1,6 @@
 /** Numbers and times as spreadsheets and exchanges write them. What can be read in two ways is refused, never guessed. */
 
-import { InputError } from "../../../types/assets/units.ts";
+import { InputError } from "../assets/units.ts";
 import { instantsOf, splitZone, UTC, type Zone } from "./zones.ts";
 
 export type DecimalMark = "." | ",";

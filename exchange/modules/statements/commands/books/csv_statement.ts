@@ -1,13 +1,13 @@
 /** BR27 Reads a CSV statement as banks and spreadsheets save it: with lines above the header, and with balances, totals and remarks among
  *  the rows. */
 
-import { parseCsv, SEPARATORS } from "../../../../node/config/csv/csv.ts";
-import { InputError } from "../../../../types/assets/units.ts";
-import { type Columns, columnsOf, hasOnlyRoleNames, isHeader, parseColumnChoice, type Role } from "./columns.ts";
-import { type BookContent, counted, quoted, type ReadOptions, shortened } from "./reading.ts";
-import { PENDING, type Row } from "./rows.ts";
-import { readTable } from "./table.ts";
-import { isAmount, isTime, type Value } from "./values.ts";
+import { parseCsv, SEPARATORS } from "../../../../../node/config/csv_text.ts";
+import { InputError } from "../../../../../types/assets/units.ts";
+import { type Columns, columnsOf, hasOnlyRoleNames, isHeader, parseColumnChoice, type Role } from "../../books/columns.ts";
+import { type BookContent, counted, quoted, type ReadOptions, shortened } from "../../books/reading.ts";
+import { PENDING, type Row } from "../../books/rows.ts";
+import { readTable } from "../../books/table.ts";
+import { isAmount, isTime, type Value } from "../../books/values.ts";
 
 const PREAMBLE_LINES_MAX = 100;
 const HEADER_CHARACTERS_MAX = 16_384;
