@@ -18,7 +18,10 @@ export function addNetwork(program: Command, foundVenue: FoundVenue): Command {
     .argument("<directory>", "a new or empty directory");
   withOptions(init, { ...TARGET_OPTIONS, ...FINALITY_OPTION, ...REVISION_OPTION })
     .option("--name <NAME>", "the name of the chain (default: sealstone)")
-    .option("--template <FILE>", "a genesis template, as for `sealstone genesis` (default: the asset USD, markets and one funded account)")
+    .option(
+      "--template <FILE>",
+      "a genesis template, as for `sealstone genesis` (default: the asset USD, one funded account, and markets unless you pass --application)",
+    )
     .addOption(
       new Option(
         "--venue <FILE>",

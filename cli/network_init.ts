@@ -10,6 +10,7 @@ import { revisionChoiceOf } from "../command/revision_option.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
+import { hasDefaultMarkets } from "../node/config/default_markets.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
 import {
   type GenesisTemplate,
@@ -20,6 +21,7 @@ import {
 } from "../node/config/genesis_template.ts";
 import type { PlannableEntry } from "../node/config/named_modules.ts";
 import { withLatestVersions } from "../node/config/template_modules.ts";
+import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import { createGenesis } from "../node/operator/new_genesis.ts";
 import { type NewNetwork, writeDeployment } from "../testnet/export/deployment.ts";
 import {
@@ -74,7 +76,7 @@ export interface FoundedVenue {
 
 /** The modules of this release, and the revision if one was chosen. */
 interface KnownRules {
-  readonly modules: readonly PlannableEntry[];
+  readonly modules: readonly (PlannableEntry & Pick<NodeModuleEntry, "file">)[];
   readonly revision: number | undefined;
 }
 
@@ -219,21 +221,21 @@ function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
 }
 
 async function templateOf(file: TemplateFile | undefined, issuer: AccountId, known: KnownRules): Promise<GenesisTemplate> {
-  const complete = (json: unknown): unknown => withDefaults(json, issuer);
+  const complete = (json: unknown): unknown => withDefaults(json, issuer, known);
   if (file !== undefined) return parseTemplate(file, warn, { ...known, complete, isLatest: true });
   const defaults = complete({});
   return (await templateSchemaFor(defaults, known.modules)).parse(defaults);
 }
 
-/** Undefined unless the template's `modules` are all that it may have of the exchange. A template without assets gets markets. */
+/** Undefined unless the template's `modules` are all that it may have of the exchange. A template without assets may get markets. */
 function moduleNamesOf(json: unknown): readonly unknown[] | undefined {
   if (!isRecord(json) || json.assets === undefined || (json.markets ?? json.listings ?? json.plan) !== undefined) return undefined;
   return [json.modules ?? []].flat().map((entry) => Object(entry).name);
 }
 
-/** Gives a template without assets a fee asset and markets. Markets begin in their latest version.
+/** Gives a template without assets a fee asset, and markets unless it is for an application. Markets begin in their latest version.
  *  What is malformed is left for the schema to report. */
-function withDefaults(json: unknown, issuer: AccountId): unknown {
+function withDefaults(json: unknown, issuer: AccountId, known: KnownRules): unknown {
   if (!isRecord(json) || json.application === "null") return json;
   const { parameters = {} } = json;
   if (!isRecord(parameters)) return json;
@@ -242,7 +244,15 @@ function withDefaults(json: unknown, issuer: AccountId): unknown {
   if (json.assets !== undefined) return { ...json, ...markets };
   const { feeAsset = 1 } = parameters;
   const assets = [{ asset: feeAsset, symbol: "USD", decimals: 6, issuer }];
-  return { markets: { venue: issuer, version }, ...json, ...markets, assets, parameters: { ...parameters, feeAsset } };
+  const implied = getsMarkets(json, known) ? { markets: { venue: issuer, version } } : {};
+  return { ...implied, ...json, ...markets, assets, parameters: { ...parameters, feeAsset } };
+}
+
+/** A template names a module in `modules` or in `plan`, and in `plan` also by its id. */
+function getsMarkets(json: Readonly<Record<string, unknown>>, { modules, revision }: KnownRules): boolean {
+  const entries = [json.modules, Object(json.plan).modules].flat().filter(isRecord);
+  const named = entries.flatMap(({ name, id }) => modules.findLast(({ api }) => api.name === name || api.id === id)?.api ?? []);
+  return hasDefaultMarkets({ application: modules.findLast(({ file }) => file !== undefined)?.api, modules: named, revision });
 }
 
 /** A template with balances of its own gets no money that it does not list, and neither does one whose fee asset a module issues. */

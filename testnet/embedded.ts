@@ -99,7 +99,7 @@ export interface TestnetCluster {
   readonly chainId: ChainId;
   /** With custody: anvil, the contract, the token and funded wallets. */
   readonly custody: CustodyAccess | undefined;
-  /** The same 64 accounts on every testnet. The first one operates the markets. */
+  /** The same 64 accounts on every testnet. The first one operates the markets, if there are any. */
   readonly accounts: readonly TestnetAccount[];
   /** Funds an account, and opens it if needed. Resolves when the transfer is executed. */
   faucet(request: FaucetRequest): Promise<FaucetReceipt>;

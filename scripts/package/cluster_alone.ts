@@ -1,5 +1,4 @@
-/** Checks that the validators of `sealstone init` and of `sealstone init --replica` load and serve nothing of the exchange,
- *  on chains without markets. */
+/** Checks that the validators of `sealstone init` and of `sealstone init --replica` load and serve nothing of the exchange. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -7,7 +6,6 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { testnetAccount } from "../../client/testnet.ts";
 import { CORES_VARIABLE } from "../../node/threads/count.ts";
 import { assert } from "../../types/assert.ts";
 import { choosePortRange } from "../docs/sandbox.ts";
@@ -21,9 +19,6 @@ interface Validator {
   readonly ready: RegExp;
   readonly rpcPort: number;
 }
-
-/** A template with its own assets gets no markets. */
-const TEMPLATE = { parameters: { feeAsset: 1 }, assets: [{ asset: 1, symbol: "FEE", decimals: 6, issuer: testnetAccount(0).id }] };
 
 /** Node runs this first in each thread, and in each process that one starts. */
 const RECORDER = `
@@ -51,19 +46,7 @@ export async function checkClusterAlone(project: Project, { node, command }: Rea
     await choosePortRange(),
   ];
   await project.run(node, [command, "init", application]);
-  writeFileSync(join(application, "ledger.json"), JSON.stringify(TEMPLATE));
-  const network = [
-    "--validators",
-    "1",
-    "--template",
-    "ledger.json",
-    "--application",
-    "names.ts",
-    "--port",
-    `${port}`,
-    "--rpc-port",
-    `${rpcPort}`,
-  ];
+  const network = ["--validators", "1", "--application", "names.ts", "--port", `${port}`, "--rpc-port", `${rpcPort}`];
   await project.run(node, [command, "network", "init", "network", ...network], application);
   await project.run(node, [command, "init", replica, "--replica"]);
   const create = `await (await import("sealstone/node")).createReplicaNetwork("network", { hosts: ["127.0.0.1"], port: ${replicaPort} })`;

@@ -19,7 +19,10 @@ import type { ClusterOptions } from "../processes/cluster.ts";
 import { runningMs } from "../processes/running_time.ts";
 
 export interface LiveModules {
-  readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments" | "venue">;
+  readonly genesis: Pick<
+    ClusterOptions,
+    "accounts" | "receipts" | "mayTrade" | "extraAssets" | "activated" | "launcherArguments" | "venue"
+  >;
   /** What `--module` names, after the modules that it needs. The load draws the last one's operations, and is transfers if there is
    *  none. A module that only a workload activates is not among them, as in a testnet in the foreground. */
   readonly named: readonly TestnetModule[];

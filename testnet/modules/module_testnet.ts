@@ -36,7 +36,7 @@ export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
   /** TN38: its part of `--workload all`. */
   workload?(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): WorkloadPart;
-  /** Its workload uses no earlier one and opens no market, so a workload starts it at once. */
+  /** Its workload uses no earlier one and opens no market, so it can start at once, and on a chain without markets. */
   readonly isIndependent?: true;
   /** Resolves when the workload runs. Called after the first final block. */
   start(settings: Settings, context: ModuleContext): Promise<ModuleRun>;
@@ -218,11 +218,12 @@ export function extraAssetsOf(plans: readonly ModuleNeeds[]): { readonly count: 
   };
 }
 
-/** What the plans ask of the cluster: assets in genesis, and the launcher's arguments that plant their bugs. */
+/** What the plans ask of the cluster: markets and assets in genesis, and the launcher's arguments that plant their bugs. */
 export function clusterNeedsOf(plans: readonly ModulePlan[], modules: readonly TestnetModule[]) {
   const bugs = plans.flatMap(({ name, plantedBug }) => (plantedBug === undefined ? [] : [[name, plantedBug] as const]));
   const launcherArguments = bugs.length === 0 ? [] : ["--planted-bugs", JSON.stringify(Object.fromEntries(bugs))];
   return {
+    mayTrade: plans.some(({ name }) => name !== FLOOD_NAME && modules.findLast((each) => each.name === name)?.isIndependent !== true),
     extraAssets: extraAssetsOf(plans),
     amendGenesis: funderOf(modules, plans)?.module.amendGenesis,
     launcherArguments,

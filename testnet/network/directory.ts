@@ -11,6 +11,9 @@ import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { FileLock } from "../../storage/files/files.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import { FILE_BYTES_MAX } from "../../types/file_limits.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
+import { hashedPlanOf } from "../../types/modules/hashed_plan.ts";
+import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { FEE_ASSET } from "./parameters.ts";
 
 export interface RunDirectory {
@@ -30,6 +33,7 @@ export interface KeptNetwork {
   /** How many accounts own those assets. They are the last ones of accounts.json. */
   readonly extraAssetOwners: number;
   readonly hasReceipts: boolean;
+  readonly hasMarkets: boolean;
   readonly application: "ledger" | "null";
   /** What `--application FILE` named in the last run that started. */
   readonly applicationFile?: string | undefined;
@@ -55,18 +59,25 @@ export function keptNetworkIn(path: string): KeptNetwork | undefined {
   const genesis = decodeText(readBytesSync(join(path, "genesis.json"), "genesis", FILE_BYTES_MAX));
   const json = readJson(genesis.ok ? genesis.text : "");
   // The validators report any other error in the file.
-  const { application, assets, balances, markets } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
+  const { application, assets, balances, markets, plan } = ((json.ok ? json.value : undefined) ?? {}) as Readonly<Record<string, unknown>>;
   return {
     validators,
     builders: count("b"),
     application: application === "null" ? "null" : "ledger",
     ...(has(APPLICATION_FILE) ? { applicationFile: readTextFileSync(join(path, APPLICATION_FILE), "the file").trim() } : {}),
-    hasReceipts: markets !== undefined,
+    hasReceipts: markets !== undefined || (application !== "null" && activatesModules(plan)),
+    hasMarkets: markets !== undefined,
     extraAssets: Array.isArray(assets) ? Math.max(0, assets.length - 1) : 0,
     extraAssetOwners: Array.isArray(balances)
       ? balances.filter((balance: { asset?: unknown } | null) => balance?.asset === FEE_ASSET + 1).length
       : 0,
   };
+}
+
+/** X59: any module but fast finality alone brings a root over results. */
+function activatesModules(plan: unknown): boolean {
+  const isPlan = isRecord(plan) && Array.isArray(plan.modules) && plan.modules.every((each) => typeof each?.parameters === "string");
+  return isPlan && hashedPlanOf(plan as unknown as UpgradePlan) !== undefined;
 }
 
 /** Lets a later run with `--data` find the application without the option. */

@@ -14,6 +14,7 @@ import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { KEY_FILE_COST_MIN, type ValidatorKeys } from "../../crypto/key_file.ts";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import { hasDefaultMarkets } from "../../node/config/default_markets.ts";
 import { writeGenesis } from "../../node/config/genesis_file.ts";
 import { withChosenFinality } from "../../node/config/genesis_finality.ts";
 import { withChosenRevision } from "../../node/config/genesis_revision.ts";
@@ -28,6 +29,7 @@ import type { ChainParameters, Genesis, GenesisAsset, GenesisBalance } from "../
 import { type AccountId, Epoch, TimestampMs } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../../types/markets/parameters.ts";
 import type { MembersParameters } from "../../types/members/members.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { hashedPlanOf } from "../../types/modules/hashed_plan.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
@@ -120,8 +122,12 @@ export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionC
   /** The modules that genesis activates, unless `chain` has a plan. A function gets the result of `operatorOf`. */
   readonly plan?: UpgradePlan | ((operator: AccountId) => Promise<UpgradePlan | undefined>) | undefined;
   readonly accounts: number;
-  /** The state root covers the results of transactions. In genesis, the `markets` section switches this on. */
+  /** The state root covers the results of transactions. In genesis, the `markets` section or any module switches this on. */
   readonly receipts?: boolean | undefined;
+  /** The declared modules of `plan`, without the application. */
+  readonly activated?: readonly { readonly api: ModuleApi }[] | undefined;
+  /** A workload may open a market. */
+  readonly mayTrade?: boolean | undefined;
   /** Assets after the fee asset, which the last `owners` accounts own. */
   readonly extraAssets?: { readonly count: number; readonly owners: number } | undefined;
   readonly forecastStepMs?: number | undefined;
@@ -163,8 +169,9 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   const extraAssetOwners = accounts.slice(accounts.length - (plan.extraAssets?.owners ?? 0));
   const modules = typeof plan.plan === "function" ? await plan.plan(operatorOf({ devAccounts, issuer }).account) : plan.plan;
   const owners = { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts };
-  const funded = genesisOf({ ...plan, plan: modules }, owners);
-  const genesis = await withPlannedRevision((await plan.amendGenesis?.(funded)) ?? funded, plan);
+  const application = plan.applicationFile === undefined ? undefined : (await loadApplication(plan.applicationFile)).api;
+  const funded = genesisOf({ ...plan, plan: modules, hasMarkets: hasOwnMarkets(plan, application) }, owners);
+  const genesis = withPlannedRevision((await plan.amendGenesis?.(funded)) ?? funded, plan, application);
   const kept = new Set(genesis.balances);
   const validators = keys.map((_, index) => validatorFilesOf(directory, index));
   const owned = [...keys.map((key, index) => [`v${index}`, key] as const), ...builderKeys.map((key, index) => [`b${index}`, key] as const)];
@@ -319,8 +326,13 @@ interface Owners {
   readonly devAccounts: readonly FundedAccount[];
 }
 
+function hasOwnMarkets({ receipts, mayTrade, venue, activated = [], revision }: NetworkPlan, application: ModuleApi | undefined): boolean {
+  const modules = activated.map(({ api }) => api);
+  return receipts === true && (mayTrade === true || venue !== undefined || hasDefaultMarkets({ application, modules, revision }));
+}
+
 function genesisOf(
-  plan: NetworkPlan & { readonly plan: UpgradePlan | undefined },
+  plan: NetworkPlan & { readonly plan: UpgradePlan | undefined; readonly hasMarkets: boolean },
   { keys, accounts, issuer, extraAssetOwners, devAccounts }: Owners,
 ): Genesis {
   const isDev = plan.devName !== undefined;
@@ -333,7 +345,7 @@ function genesisOf(
   const own = {
     assets: assets.map((asset) => ({ asset, decimals: 6, issuer: issuer.account })),
     balances: assets.flatMap((asset) => ownersOf(asset).map(({ account }) => ({ account, asset, amount: PREFUNDED_AMOUNT }))),
-    markets: plan.receipts === true ? { ...DEFAULT_MARKET_FIGURES, venue: operator, subaccountFee: 1_000n } : undefined,
+    markets: plan.hasMarkets ? { ...DEFAULT_MARKET_FIGURES, venue: operator, subaccountFee: 1_000n } : undefined,
   };
   const { assets: given, balances, markets } = plan.chain ?? own;
   const members = plan.chain?.members;
@@ -366,12 +378,12 @@ function genesisOf(
 }
 
 /** TN20: the latest by default, unless the ledger is to have no root over results, which any module brings. */
-async function withPlannedRevision(genesis: Genesis, plan: NetworkPlan): Promise<Genesis> {
+function withPlannedRevision(genesis: Genesis, plan: NetworkPlan, application: ModuleApi | undefined): Genesis {
   const isWithoutResults = genesis.application === "ledger" && genesis.markets === undefined && hashedPlanOf(genesis.plan) === undefined;
   return withChosenRevision(genesis, {
     revision: plan.chain?.revision ?? plan.revision,
     fallback: isWithoutResults ? 0 : LATEST_REVISION,
-    application: plan.applicationFile === undefined ? undefined : (await loadApplication(plan.applicationFile)).api,
+    application,
   });
 }
 

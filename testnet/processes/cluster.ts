@@ -95,6 +95,7 @@ export interface ClusterOptions extends Layout, SignaturesChoice, FinalityChoice
   readonly accounts: number;
   /** Whether the state root covers the results of transactions. Defaults to false. */
   readonly receipts?: boolean | undefined;
+  readonly mayTrade?: NetworkPlan["mayTrade"];
   readonly extraAssets?: NetworkPlan["extraAssets"];
   readonly forecastStepMs?: number | undefined;
   readonly shardWorkers?: readonly number[] | undefined;
@@ -199,6 +200,8 @@ export function createCluster(options: ClusterOptions): Cluster {
       application,
       accounts,
       receipts: options.receipts,
+      activated: options.activated,
+      mayTrade: options.mayTrade,
       extraAssets: options.extraAssets,
       forecastStepMs: options.forecastStepMs,
       roundTripMs,

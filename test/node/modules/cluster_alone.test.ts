@@ -42,11 +42,8 @@ t.test("NM2: a validator of `init --replica` loads no file of the exchange, and 
 });
 
 t.test("NM2: nor does a validator of the application of `init`", async (t) => {
-  const { path, write } = createFolder(t);
+  const { path } = createFolder(t);
   const application = join(PROJECT_ROOT, "examples/names.ts");
-  const issuer = "ab".repeat(32);
-  const funds = { assets: [{ asset: 1, decimals: 0, issuer }], balances: [{ account: "cd".repeat(32), asset: 1, amount: "1000000" }] };
-  const template = write("template.json", JSON.stringify({ parameters: { feeAsset: 1 }, ...funds }));
-  await initNetwork(join(path, "network"), { hosts: "127.0.0.1", template, application });
+  await initNetwork(join(path, "network"), { hosts: "127.0.0.1", application });
   requireAlone(t, join(path, "network"), { threads: 0, words: [application], path: "/v1/modules/names/" });
 });

@@ -60,7 +60,15 @@ t.test("prepareDirectory: a network that was kept, stays whatever the run does",
     writeRun(parent);
     writeFileSync(join(parent, "v0", "config.json"), "{}");
     const directory = prepareDirectory(parent);
-    t.same(directory.kept, { validators: 1, builders: 0, extraAssets: 0, extraAssetOwners: 0, hasReceipts: false, application: "ledger" });
+    t.same(directory.kept, {
+      validators: 1,
+      builders: 0,
+      extraAssets: 0,
+      extraAssetOwners: 0,
+      hasReceipts: false,
+      hasMarkets: false,
+      application: "ledger",
+    });
     directory.remove();
     t.ok(existsSync(join(parent, "v0", "keys.json")));
   });

@@ -35,7 +35,7 @@ export const MARKET_OPTIONS = {
 } as const;
 
 /** A resumed network goes on with the markets that it has. */
-export const keptMarketsOf = (kept: PlannedNetwork["kept"]): number => (kept?.hasReceipts === true ? kept.extraAssets : 0);
+export const keptMarketsOf = (kept: PlannedNetwork["kept"]): number => (kept?.hasMarkets === true ? kept.extraAssets : 0);
 
 /** Returns undefined without markets. Throws CommandFailure "usage". */
 export function planMarkets(
