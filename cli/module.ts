@@ -62,7 +62,7 @@ export async function fetchModules(options: NodeChoice & { readonly chain?: stri
   const call = createRouteCaller({ baseUrl: baseUrlOf(options.node), deadlineMs: REQUEST_DEADLINE_MS });
   const answer = await call(modulesRoute, {});
   if (isNotFound(answer) || lacksRoute(answer))
-    throw usageFailure(`${nameOf(options.node)} knows no modules: it runs an older release, or a chain whose application is no ledger`);
+    throw usageFailure(`${nameOf(options.node)} knows no modules: it runs a chain whose application is no ledger`);
   if (!answer.ok && answer.failure.type !== "refused") {
     const advice = "is a node running there, and is --node or SEALSTONE_NODE right?";
     throw new CommandFailure("environment", `${describeFailure(answer.failure, options.node)}; ${advice}`);

@@ -24,7 +24,6 @@ export interface PlanCheck {
 /** A node first loads the plan's modules, and then copies its state. */
 const CHECK_DEADLINE_MS = 60_000;
 const BUSY_WAIT_MS_MAX = 15_000;
-const OLDER_NODE = "it runs an earlier release, which cannot try this plan; ask a node of this release with --node";
 
 /** Waits a while for a node that is busy with other plans. Throws CommandFailure. */
 export async function checkPlan(signed: SignedPlan, choice: NodeChoice): Promise<PlanCheck> {
@@ -32,8 +31,6 @@ export async function checkPlan(signed: SignedPlan, choice: NodeChoice): Promise
   const body = { contentType: "application/octet-stream", bytes: signedPlanCodec.encode(signed) };
   for (let waitedMs = 0; ; ) {
     const check = answered(await call(planCheckRoute, {}, { body }), choice);
-    if (check.trial === undefined && ["ok", "planQuorum"].includes(check.result))
-      return { ...check, trial: { type: "untried", reason: OLDER_NODE } };
     const waitMs = Math.max(100, check.trial?.retryAfterMs ?? Number.POSITIVE_INFINITY);
     waitedMs += waitMs;
     if (waitedMs > BUSY_WAIT_MS_MAX) return check;

@@ -3,11 +3,9 @@
 import { assetsRoute } from "../types/assets/routes.ts";
 import type { AccountId } from "../types/ids.ts";
 import { meantHint } from "../types/near.ts";
-import { genesisRoute } from "../types/rpc/chain.ts";
 import type { ResponseOf } from "../types/rpc/route.ts";
 import { LIST_MAX } from "../types/rpc/values.ts";
-import { t } from "../types/schema/index.ts";
-import { type Answer, isNotFound, lacksRoute, malformed } from "./http.ts";
+import { type Answer, malformed } from "./http.ts";
 import type { CallRoute } from "./route_caller.ts";
 import { formatUnits, InputError } from "./units.ts";
 
@@ -79,7 +77,7 @@ export async function fetchAssetList(call: CallRoute, signal: AbortSignal | unde
   const assets: AssetList["assets"][number][] = [];
   for (let from = 0; assets.length < LIST_MAX; ) {
     const page = await call(assetsRoute, { from }, { signal });
-    if (!page.ok) return isNotFound(page) || lacksRoute(page) ? call(genesisRoute, {}, { read: genesisAssetsOf, signal }) : page;
+    if (!page.ok) return page;
     const { feeAsset, next } = page.value;
     assets.push(...page.value.assets);
     if (next === null) return { ok: true, value: { feeAsset, assets } };
@@ -87,17 +85,4 @@ export async function fetchAssetList(call: CallRoute, signal: AbortSignal | unde
     from = next;
   }
   return malformed("the node's list of assets does not end");
-}
-
-const genesisAssets = t.object({
-  genesis: t.object({
-    parameters: t.object({ feeAsset: t.u32 }),
-    assets: t.list(t.object({ asset: t.u32, decimals: t.u8, issuer: t.account }), LIST_MAX),
-  }),
-});
-
-/** A node of release 0.2.0 has no list of assets, but its genesis has those that the chain began with. */
-function genesisAssetsOf(json: unknown): AssetList | undefined {
-  const genesis = genesisAssets.read(json)?.genesis;
-  return genesis && { feeAsset: genesis.parameters.feeAsset, assets: genesis.assets.map((asset) => ({ ...asset, symbol: null })) };
 }

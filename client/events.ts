@@ -215,7 +215,7 @@ function createSource<Event extends ModuleEvent>(
         isSocketGood && Socket !== undefined ? openSocket(Socket, url, signal) : openStream(fetchLike, { ...target, url }, signal);
       const hasWorked = yield* read(connection, { endsIfStalled: hasOthers });
       canRefute = hasWorked;
-      // Proxies and nodes of older releases may not support WebSockets.
+      // A proxy may not support WebSockets.
       if (!connection.hasWorked()) isSocketGood = !isSocketGood && Socket !== undefined;
       return { failure: connection.refusal(), hasWorked };
     },

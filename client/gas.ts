@@ -50,7 +50,7 @@ export function canTakeGasSlot(operations: readonly Operation[], { isSealed }: {
 }
 
 /** OL16: returns a function that gives the gas which a large margin account's orders need beyond their own in a busy block (X132). A node
- *  that does not say, as one of release 0.5.0, gives 0. */
+ *  that does not answer gives 0. */
 export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId): (operations: readonly Operation[]) => Promise<number> {
   const known = new Map<number, { readonly untilMs: number; readonly work: Promise<number> }>();
   function workOf({ index: subaccount }: Operation): Promise<number> {

@@ -36,8 +36,8 @@ export function createModuleCheck(): CheckModules {
     if (known !== undefined && performance.now() < known.untilMs && findFailure(known.list, uses) === undefined) return undefined;
     const answer = await node.call(modulesRoute, {}, { signal });
     if (!answer.ok) {
-      const isOlder = isNotFound(answer) || lacksRoute(answer);
-      return isOlder ? fail("moduleInactive", "The node runs a release without modules.") : unanswered(answer.failure);
+      const hasNone = isNotFound(answer) || lacksRoute(answer);
+      return hasNone ? fail("moduleInactive", "The node runs a chain without modules.") : unanswered(answer.failure);
     }
     const list = answer.value;
     lists.set(node, { list, untilMs: list.plan === null ? performance.now() + LIST_MS : 0 });

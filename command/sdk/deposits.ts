@@ -4,7 +4,7 @@ import type { Client } from "../../client/modules/client.ts";
 import type { RowDeposits } from "../../client/modules/deposits.ts";
 import { ClientError } from "../../client/modules/errors.ts";
 
-/** Undefined if the node does not answer, as one of an older release. */
+/** Undefined if the node does not answer. The command still shows its own result. */
 export async function tryDeposits(client: Client, account?: string): Promise<RowDeposits | undefined> {
   try {
     return await client.deposits({ account });

@@ -72,7 +72,7 @@ export interface Catalog extends AssetCatalog {
   readonly markets: readonly MarketInfo[];
   /** Of the rules of the markets. Absent: 1. */
   readonly version?: number;
-  /** What new markets must fit. Undefined on a chain without markets, and from a node of release 0.2.0. */
+  /** What new markets must fit. Undefined on a chain without markets. */
   readonly rules: Pick<MarketParameters, "orderUnitsMin" | "feeLevels"> | undefined;
 }
 

@@ -49,7 +49,7 @@ const marketChange = select(marketEvent, ["type", ...FILL, ...OWNER, "side", "wh
 export type MarketList = Infer<typeof marketList>;
 /** The least value of a new order, price · size · tickValue, is `orderValueMin`. `bid` and `ask` are the best prices. */
 export type ListedMarket = MarketList["markets"][number];
-/** `timeMs` is the time of the block at `height`. A node of release 0.2.0 does not report it. */
+/** `timeMs` is the time of the block at `height`. */
 export type BookAnswer = Omit<Infer<typeof book>, "mark" | "shard"> & Partial<Pick<Infer<typeof book>, "mark" | "shard">>;
 export type TickerAnswer = Infer<typeof tickerRoute.response>;
 export type Candle = Infer<typeof candles>["candles"][number];

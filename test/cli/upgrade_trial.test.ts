@@ -1,7 +1,6 @@
 /** A real validator tries plans before they are signed, and keeps the reason for one that it has dropped. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import { join } from "node:path";
 import t from "tap";
 import { findPeerFolder } from "../../command/peers.ts";
@@ -77,17 +76,6 @@ t.test("sign names the command that installs what the plan needs", async (t) => 
   const modules = [{ name: "validity", version: 2, parameters: { accountFee: "1", proofEvery: "10s", exit: "10m" } }];
   const stderr = findPeerFolder("o1js") === undefined ? /lacks o1js .*: sealstone install o1js/ : /^$/;
   t.match(await sign({}, { modules }), { code: 0, stderr });
-});
-
-t.test("UP12: with a node of an earlier release, sign says that the plan was not tried", async (t) => {
-  const older = createServer(async ({ url }, response) => {
-    const answer = url === "/v1/upgrades/check" ? Response.json({ result: "planQuorum" }) : await fetch(`${node.rpcUrl}${url}`);
-    response.writeHead(answer.status, { "content-type": "application/json" }).end(await answer.text());
-  });
-  await new Promise((resolve) => older.listen(0, "127.0.0.1", resolve));
-  t.teardown(() => older.close().closeAllConnections());
-  const signed = await sign({}, {}, "--node", `http://127.0.0.1:${older.address().port}`);
-  t.match(signed, { code: 0, stderr: /could not be tried on a node: it runs an earlier release/ });
 });
 
 t.test("UP14: submit sends no plan that would be dropped; show has the reason for a forced one, also after a restart", async (t) => {

@@ -1,12 +1,10 @@
 /** Reads what the account of a client has for its fees. It is one node's word, which can cause a warning or a pause, but no payment. */
 
 import { type AssetCatalog, fetchAssetCatalog } from "../../../client/catalog.ts";
-import { lacksRoute } from "../../../client/http.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import type { ReadOptions } from "../../../client/modules/interface.ts";
 import { costAt, PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
-import { type FeeQuote, fixedQuoteOf } from "../../../types/fees/routes.ts";
-import { Height } from "../../../types/ids.ts";
+import type { FeeQuote } from "../../../types/fees/routes.ts";
 import type { FundsReading, ReadFunds } from "./funds.ts";
 
 export interface FeeAccount<Catalog = AssetCatalog> {
@@ -37,16 +35,11 @@ export function feeAccountReader<Catalog extends AssetCatalog>(
     const { catalog } = known;
     const asset = catalog.assets.find((each) => each.asset === catalog.feeAsset);
     if (asset === undefined || asset.issuer === account) return undefined;
-    const [{ chainId, genesis }, { available }, quoted] = await Promise.all([
+    const [{ chainId }, { available }, quote] = await Promise.all([
       client.chain(),
       client.read((rpc) => rpc.account({ account, asset: asset.asset }, { nonces: 0, signal }), how),
-      client.read<FeeQuote | undefined>(async (rpc) => {
-        const answer = await rpc.fees(how);
-        return lacksRoute(answer) ? { ok: true, value: undefined } : answer;
-      }, how),
+      client.read((rpc) => rpc.fees(how), how),
     ]);
-    // A node without that route has the fees of genesis.
-    const quote = quoted ?? fixedQuoteOf(genesis.parameters, Height.of(0));
     const readingWith = (reserve: number): FundsReading => ({
       chain: chainId,
       account,

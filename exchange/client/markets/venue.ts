@@ -59,7 +59,7 @@ export async function open(context: MarketsContext, request: NewMarket): Promise
   );
   const { symbol, tick, lot, minimum, state = "open", batchMs, auctionAtMs, ...how } = request;
   const catalog = await context.readCatalog();
-  const rules = await rulesOf(context, catalog);
+  const rules = rulesOf(catalog);
   const { assets, markets } = listingOf({ symbol, tick, lot, minimum }, { catalog, rules, admitted: catalog.traded });
   const market = catalog.markets.length + 1;
   const isPlain = state === "open" && batchMs === undefined && auctionAtMs === undefined;
@@ -117,7 +117,7 @@ export async function admit(
   checkKeys(request, ["asset", "minimum", ...SEND_KEYS], 'admit({ asset: "ETH", minimum: "0.005" })');
   const { asset: name, minimum, ...how } = request;
   const catalog = await context.readCatalog();
-  const rules = await rulesOf(context, catalog);
+  const rules = rulesOf(catalog);
   const asset = asInput(() => findAsset(catalog, name));
   const admission = asInput(() => quoteAdmissionOf(asset, decimalOf(minimum, "minimum"), rules));
   return { ...asset, receipt: await context.send([admitAsset(admission)], how) };
@@ -172,9 +172,7 @@ export function stateOf(state: MarketState): MarketState {
   throw inputError(`\`state\` must be one of ${Object.keys(MARKET_STATES).join(", ")}, not ${show(state)}.`);
 }
 
-/** A node of release 0.2.0 reports them only in the genesis. */
-async function rulesOf({ client }: MarketsContext, catalog: Catalog): Promise<Rules> {
-  const rules = catalog.rules ?? (await client.chain()).genesis.markets;
+function rulesOf({ rules }: Catalog): Rules {
   if (rules === undefined) throw inputError('This chain has no markets. "markets" in a genesis template or an upgrade plan enables them.');
   return rules;
 }

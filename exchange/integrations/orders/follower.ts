@@ -119,7 +119,7 @@ export class Follower<Data> {
       applying = applying.then(() => this.#applyBlock(height, own));
       applying.catch(fail);
     };
-    // A node of an earlier release refuses the type.
+    // A chain with the first version of margin has no events of triggers.
     const types = this.#hasTriggerEvents ? ([...BOOK_EVENTS, "trigger"] as const) : BOOK_EVENTS;
     try {
       for await (const event of venue.watch(

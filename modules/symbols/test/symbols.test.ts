@@ -137,7 +137,7 @@ t.test("GET /v1/assets: the catalog has every asset over several pages, with sym
   );
 });
 
-t.test("rpc.catalog: a node without the route gives the assets of its genesis, and a symbol with markup is refused", async (t) => {
+t.test("rpc.catalog: a missing route, a symbol with markup and an endless list are failures", async (t) => {
   const app = appOf({ genesis: testGenesis() });
   const catalogWith = (assets: () => Response) =>
     createRpc({
@@ -146,9 +146,7 @@ t.test("rpc.catalog: a node without the route gives the assets of its genesis, a
       fetch: async (url, init) => (url.includes("/assets") ? assets() : app.request(url, init)),
     }).catalog();
   const error = { code: "notFound", message: "nothing answers GET /v1/assets" };
-  t.match(await catalogWith(() => Response.json({ error }, { status: 404 })), {
-    value: { assets: [{ symbol: `asset ${FEE_ASSET}`, isNamed: false }] },
-  });
+  t.match(await catalogWith(() => Response.json({ error }, { status: 404 })), { ok: false });
   t.match(await catalogWith(() => new Response(null, { status: 404 })), { ok: false }, "a proxy's 404 says nothing about the node");
   const page = { height: 1, feeAsset: 1, assets: [{ asset: 1, symbol: "<b>", decimals: 0, issuer: ISSUER }], next: null };
   t.match(await catalogWith(() => Response.json(page)), { ok: false, failure: { type: "malformed" } });

@@ -61,8 +61,6 @@ export class PartyTowers {
     const responses = await this.announce(view, state, deadlineMs);
     const confirms = async (tower: ChannelLink, at: number): Promise<boolean> => {
       const got = responses[at];
-      // A tower of release 0.5.0 knows no proposals.
-      if (got?.type === "refused") return got.reason === "malformed";
       return got?.type === "watching" && (await recall(tower, view.channel, stateHashOf(state))).length > 0;
     };
     return (await Promise.all(this.#options.towers.map(confirms))).every(Boolean);

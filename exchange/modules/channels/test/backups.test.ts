@@ -251,14 +251,6 @@ t.test("CH18: a provider that signs any final state gains nothing when a restore
   }
 });
 
-t.test("CH18: a tower of release 0.5.0 does not delay a close", async (t) => {
-  const fixture = await Fixture.opened({}, { towers: OWN });
-  asReleased(fixture, "tower");
-  await fixture.up.client.pay([0n, 4n]);
-  await fixture.up.client.beginClose();
-  t.same([fixture.record, fixture.gainOf("client")], [undefined, DUE]);
-});
-
 t.test("CH3: a restored provider that closes before it serves signs no old version again", async (t) => {
   const fixture = await restored({ towers: { provider: ["tower"] } }, { role: "provider", kept: 0 });
   close(fixture, "provider");

@@ -33,7 +33,7 @@ export const proposedFields = { version, hash: t.hash, encrypted: copyFields.enc
 
 export const towerRequest = t.union(
   "type",
-  // A party of release 0.5.0 sends no content.
+  // CH15: a tower also defends a state that comes without content.
   t.object({ ...watchedFields, content: t.optional(t.object({ ...copyFields, signature })) }),
   t.object({ ...type("expect"), channel, ...proposedFields, signature }),
   t.object({ ...type("recall"), channel, hash: t.hash }),

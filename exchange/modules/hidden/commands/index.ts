@@ -6,7 +6,6 @@ import { durationOf } from "../../../../command/duration.ts";
 import { usageFailure } from "../../../../command/failure.ts";
 import { clientOf } from "../../../../command/sdk/client.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
-import { tryDeposits } from "../../../../command/sdk/deposits.ts";
 import { printReceipt } from "../../../../command/sdk/sending.ts";
 import { print } from "../../../command/sdk/trading.ts";
 import { reportGoverned } from "../../venue/commands/governed.ts";
@@ -116,8 +115,7 @@ async function show(name: string | undefined, options: Options & { readonly own?
     return print(options, pools, describePools(pools));
   }
   const pool = await explained(reader.show(name));
-  // A node of an older release has no deposits.
-  const accountDeposit = (await tryDeposits(clientOf(options))) && (await explained(reader.accountDeposit(pool.pool)));
+  const accountDeposit = await explained(reader.accountDeposit(pool.pool));
   const text = describePool(pool) + (accountDeposit === undefined ? "" : `\nA new account locks ${accountDeposit} until it is closed.`);
   if ((options.own ?? options.from ?? options.seedFile) === undefined) return print(options, { ...pool, accountDeposit }, text);
   const account = await explained((await walletOf(options)).account(pool.pool));

@@ -21,7 +21,6 @@ import { decimalOf, isZero, type MarketName, MarketsContext, type OfSubaccount, 
 import { notPerpetual } from "../../../client/markets/orders.ts";
 import { margin as api } from "../api.ts";
 import { type Call, callForVersion } from "../earlier/wire.ts";
-import { hasSegregation, SEGREGATION_VERSION } from "../versions.ts";
 import { type TriggerPlacement, triggerCallOf } from "./calls.ts";
 import { FOR_PLACING } from "./earlier_chains.ts";
 import { PendingEntries } from "./pending_entries.ts";
@@ -230,19 +229,11 @@ export class MarginContext extends MarketsContext {
     const all: OwnedAccount[] = [];
     for (let { from } = range; ; ) {
       const answer = await this.module.ownerAccounts({ owner, from }, how);
-      if (!answer.ok && !hasSegregation(await this.version({ ...how, sufficient: SEGREGATION_VERSION })))
-        return this.#firstAccountOf(owner);
       const page = orThrow(answer, { what: "The margin accounts could not be read" }).value;
       all.push(...(page?.accounts ?? []));
       if (page === undefined || page.next <= from || page.next > (range.to ?? page.next)) return all;
       from = page.next;
     }
-  }
-
-  /** A node of release 0.5.0 cannot list accounts, and its chain has no other default subaccount. */
-  async #firstAccountOf(owner: AccountId): Promise<OwnedAccount[]> {
-    const health = await this.health({ owner, subaccount: MARGIN_SUBACCOUNT });
-    return health === undefined ? [] : [{ subaccount: MARGIN_SUBACCOUNT, health }];
   }
 
   /** The owner's accounts for the isolated contracts among `markets`. Without such a contract it reads nothing. */

@@ -7,7 +7,7 @@ import { formatPercent, parsePercent } from "../../../../client/units.ts";
 import { ZERO_HASH } from "../../../../types/ids.ts";
 import { findMarket, formatGrains, type TradedAsset } from "../../../client/catalog.ts";
 import { decimalOf, SEND_KEYS } from "../../../client/markets/context.ts";
-import { featuresOf, requireFeature } from "../../../client/markets/features.ts";
+import { requireFeature } from "../../../client/markets/features.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
 import { FEE_PPM_MAX } from "../wire/contracts.ts";
 import { FEE_TIERS_MAX, isTierValid, parseMakerFee, type Rates, ratesAt, tierFieldsOf } from "../wire/fee_tiers.ts";
@@ -47,12 +47,8 @@ export interface FeesClient {
 
 const NOBODY = { owner: ZERO_HASH as string, subaccount: 0 } as MarginAccountId;
 
-/** Undefined if the node, being of an earlier release, lacks the query. */
 export async function feeTiersOf(context: MarginContext, account = NOBODY): Promise<Output<"feeTiers"> | undefined> {
-  const answer = await context.module.feeTiers(account);
-  // A node without the query cannot run a chain with tiers.
-  if (!answer.ok && !(await featuresOf(context)).feeTiers) return undefined;
-  return orThrow(answer, READ).value;
+  return orThrow(await context.module.feeTiers(account), READ).value;
 }
 
 export function feesClientOf(context: MarginContext): FeesClient {

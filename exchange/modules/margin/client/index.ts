@@ -76,7 +76,7 @@ export interface MarginClient extends ContractsClient, SegregationClient, Profit
 
   /** Equity, margin, positions and triggers of any margin account. Undefined if the subaccount is none. */
   health(account?: OfAnyAccount & ForPurpose): Promise<HealthView | undefined>;
-  /** All margin accounts of an owner. A node of release 0.5.0 gives only subaccount 1. */
+  /** All margin accounts of an owner. */
   accounts(options?: Pick<OfAnyAccount, "owner">): Promise<readonly owned.MarginAccountView[]>;
   positions(account?: OfAnyAccount): Promise<readonly owned.Located<PositionView>[]>;
   /** A position, or that there is none, and the contract's terms, verified against a state root that the validators certified. */

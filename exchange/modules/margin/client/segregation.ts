@@ -33,7 +33,6 @@ const PORTFOLIO: SegregationView = { margin: "portfolio", lastDayMs: undefined, 
 export function segregationClientOf(context: MarginContext): SegregationClient {
   return {
     async segregation() {
-      // A node of an earlier release lacks the second query.
       const stored = (await context.segregation()) && orThrow(await context.module.segregation({}), READ).value;
       return stored === undefined ? PORTFOLIO : { ...stored, lastDayMs: stored.lastDayMs || undefined };
     },

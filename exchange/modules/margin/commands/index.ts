@@ -1,7 +1,5 @@
 /** The commands of margin. */
 
-import { lacksRoute, type RpcFailure } from "../../../../client/http.ts";
-import type { ClientError } from "../../../../client/modules/errors.ts";
 import { integer, NODE } from "../../../../command/sdk/command_input.ts";
 import type { ModuleCommands } from "../../../../command/sdk/commands.ts";
 import { DEFAULT_CONTRACT_FEES, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
@@ -44,14 +42,7 @@ export const commands: ModuleCommands = {
         ...NODE,
       },
       examples: ["perp risk --count 5"],
-      // A node of an older release lacks the second query, and its chain has the allowance.
-      run: async (client, { asset, count = 10 }) => ({
-        risk: await client.risk({ asset, count }),
-        terms: await client.profitTerms().catch((error: ClientError) => {
-          if (!lacksRoute({ ok: false, failure: error.cause as RpcFailure | undefined })) throw error;
-          return undefined;
-        }),
-      }),
+      run: async (client, { asset, count = 10 }) => ({ risk: await client.risk({ asset, count }), terms: await client.profitTerms() }),
       text: ({ risk, terms }) => describeRisk(risk, terms),
       json: ({ risk }) => risk,
     }),

@@ -157,7 +157,7 @@ function describeProfitTerms({ waitSeconds, frozenUntilMs }: ProfitTermsView): s
   return ["profit waits", `${formatDuration(1_000 * waitSeconds)} to ${formatDuration(2_000 * waitSeconds)}${frozen}`];
 }
 
-export function describeRisk(risk: RiskView, terms?: ProfitTermsView): string {
+export function describeRisk(risk: RiskView, terms: ProfitTermsView): string {
   const { asset, contracts, bands, accounts, totals, held, fees, allowance } = risk;
   const rows = contracts.map((each) => {
     const { symbol, openInterest, openInterestValue, cap, fund } = each;
@@ -170,7 +170,7 @@ export function describeRisk(risk: RiskView, terms?: ProfitTermsView): string {
     ["bankruptcies", `${totals.bankrupt}, which cost the funds ${totals.fundPaid} ${asset}`],
     ["deleveraged positions", `${totals.deleveraged}`],
     ["margin held", `${held} ${asset}`],
-    (terms && describeProfitTerms(terms)) ?? ["withdrawal allowance", `${allowance} ${asset}`],
+    describeProfitTerms(terms) ?? ["withdrawal allowance", `${allowance} ${asset}`],
     ["uncollected fees", `${fees} ${asset}`],
   ];
   return [

@@ -176,14 +176,14 @@ t.test("X463: an older chain gets no announcement that would fail", async (t) =>
   await t.rejects(perps.openContract({ feed: "BTC/USD", tick: "1", lot: "1", isolated: true }), /An isolated contract needs revision 3/);
 });
 
-t.test("X461: a node that cannot list accounts gives subaccount 1 only where no product has another", async (t) => {
-  for (const version of [2, 3]) {
+t.test("X461: the accounts are listed in every version, and a list that cannot be read is an error", async (t) => {
+  for (const version of [1, 2, 3]) {
     const { clientOf, faults, configOf } = openVenue(t, { revision: version, version });
     const { fetch } = configOf(2).options.client;
     await clientOf(2).margin.deposit({ amount: "10", ...FAST });
+    t.match(await clientOf(2).margin.accounts(), [{ subaccount: 1 }]);
     faults.answer = (url, init) => (url.includes("ownerAccounts") ? fetch(url.replace("ownerAccounts", "unknown"), init) : undefined);
-    const listing = clientOf(2).margin.accounts();
-    await (version === 2 ? t.resolveMatch(listing, [{ subaccount: 1 }]) : t.rejects(listing, { type: "read" }));
+    await t.rejects(clientOf(2).margin.accounts(), { type: "read" });
   }
 });
 

@@ -1,6 +1,5 @@
 /** `createClient(…).use(oracles)`: price feeds in symbols and decimals. The methods throw ClientError. */
 
-import { lacksRoute } from "../../../../client/http.ts";
 import { asInput } from "../../../../client/modules/assets.ts";
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
@@ -167,9 +166,7 @@ async function report(
 
 async function list(raw: Raw, options?: ReadOptions): Promise<readonly FeedView[]> {
   const { value: { feeds = [], timeMs = 0 } = {}, height } = orThrow(await raw.feeds({}, options), FEEDS);
-  // A node of an earlier release lacks this query.
-  const doubted = await raw.doubted({}, options);
-  const waiting = lacksRoute(doubted) ? undefined : orThrow(doubted, FEEDS).value?.feeds;
+  const waiting = orThrow(await raw.doubted({}, options), FEEDS).value?.feeds;
   const waits = new Map(waiting?.map((each) => [each.feed, waitsViewOf(each)]));
   return feeds.map((each) => ({
     ...indexViewOf(each, each, { height, timeMs }),
