@@ -10,7 +10,7 @@ import type { HandshakeRefusal } from "./wire.ts";
 
 /** A question that a node asks each validator once per connection, for its operator to read. */
 export interface Inquiry {
-  /** `PeerInfo` gets a field of this name: what `read` returned, or "olderRelease" if the peer lacks the protocol. */
+  /** `PeerInfo` gets a field of this name: what `read` returned, or undefined while the peer has not answered. */
   readonly name: string;
   readonly protocol: string;
   readonly responseBytes: number;

@@ -25,8 +25,7 @@ interface Plans extends ModuleService {
   readonly plan?: MarketsPlan | undefined;
 }
 
-const othersOf = ({ core, service }: ModuleView<Plans>) =>
-  otherPlansOf({ marketsPlan: service?.configuredPlan, peers: core.peers, replica: core.replica });
+const othersOf = ({ core, service }: ModuleView<Plans>) => otherPlansOf({ marketsPlan: service?.configuredPlan, peers: core.peers });
 
 export const MARKETS_SWITCH = {
   status: { read: (view) => ({ markets: view.service?.plan ?? null, otherMarkets: othersOf(view) }) },
@@ -46,13 +45,10 @@ export const MARKETS_SWITCH = {
 export function otherPlansOf(node: {
   readonly marketsPlan: MarketsPlan | undefined;
   readonly peers: readonly (Pick<PeerInfo, "validator"> & { readonly markets?: ReportedMarketsPlan | undefined })[];
-  readonly replica: { readonly executedHeight: number };
 }): readonly OtherPlan[] {
-  const { marketsPlan: own, peers, replica } = node;
+  const { marketsPlan: own, peers } = node;
 
   function isOther(reported: ReportedMarketsPlan): boolean {
-    // After the switch, a validator that still follows the chain must agree.
-    if (reported === "olderRelease") return own !== undefined && replica.executedHeight < own.fromHeight;
     if (reported === "none") return own !== undefined;
     return reported.fromHeight !== own?.fromHeight || reported.parametersHash !== own.parametersHash;
   }

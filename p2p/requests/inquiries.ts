@@ -1,6 +1,5 @@
 /** Questions that every node asks the validators, for its operator to read: the time (`/sealstone/clock/1`), and the inquiries that it is given.
- *  Opening a stream gets one short response. Nothing is decided by it (R14 trusts only the node's own clock), so a response never costs score, and a
- *  peer that lacks a protocol is asked only once. */
+ *  Opening a stream gets one short response. Nothing is decided by it (R14 trusts only the node's own clock), so a response never costs score. */
 
 import type { Connection, Stream } from "@libp2p/interface";
 import type { PeerKey } from "../../types/sender.ts";
@@ -35,7 +34,6 @@ interface Question<Answer> {
 interface Asking<Answer> {
   readonly askedMs: number;
   isUnderWay: boolean;
-  isUnsupported: boolean;
   answer: Answer | undefined;
 }
 
@@ -62,10 +60,7 @@ export function createInquiries(options: {
   return {
     protocols: [CLOCK_PROTOCOL, ...inquiries.map(({ protocol }) => protocol)],
     answersOf({ connection }) {
-      const answers = askers.map(({ name, asker }) => {
-        const asking = asker.of(connection);
-        return [name, asking?.isUnsupported === true ? "olderRelease" : asking?.answer] as const;
-      });
+      const answers = askers.map(({ name, asker }) => [name, asker.of(connection)?.answer] as const);
       return { clockAheadMs: clocks.of(connection)?.answer, ...Object.fromEntries(answers) };
     },
     tick(atMs) {
@@ -99,7 +94,7 @@ function createAsker<Answer>({ protocol, responseBytes, isLasting, read }: Quest
   const askings = new WeakMap<Connection, Asking<Answer>>();
 
   async function ask(connection: Connection, askedMs: number): Promise<void> {
-    const asking = { askedMs, isUnderWay: true, isUnsupported: false, answer: askings.get(connection)?.answer };
+    const asking = { askedMs, isUnderWay: true, answer: askings.get(connection)?.answer };
     askings.set(connection, asking);
     const deadline = createDeadline(DEADLINE_MS, protocol);
     let stream: Stream | undefined;
@@ -109,7 +104,6 @@ function createAsker<Answer>({ protocol, responseBytes, isLasting, read }: Quest
       if (bytes?.length !== responseBytes) throw new Error(`the answer has ${responseBytes} bytes`);
       asking.answer = await read(bytes, nowMs() - askedMs);
     } catch (error) {
-      asking.isUnsupported = error instanceof Error && error.name === "UnsupportedProtocolError";
       asking.answer = undefined;
       stream?.abort(error instanceof Error ? error : new Error(String(error)));
     } finally {
@@ -119,8 +113,8 @@ function createAsker<Answer>({ protocol, responseBytes, isLasting, read }: Quest
     }
   }
 
-  const isDue = ({ askedMs, isUnderWay, isUnsupported, answer }: Asking<Answer>, atMs: number): boolean =>
-    !isUnderWay && !isUnsupported && !(isLasting && answer !== undefined) && atMs - askedMs >= INTERVAL_MS;
+  const isDue = ({ askedMs, isUnderWay, answer }: Asking<Answer>, atMs: number): boolean =>
+    !isUnderWay && !(isLasting && answer !== undefined) && atMs - askedMs >= INTERVAL_MS;
 
   return {
     of: (connection: Connection): Readonly<Asking<Answer>> | undefined => askings.get(connection),

@@ -1,13 +1,9 @@
 /** Validators tell the time and their markets, so that an operator can be told whose clock is off and whose configuration differs. */
 
-import { multiaddr } from "@multiformats/multiaddr";
 import t from "tap";
 import { node as markets } from "../../exchange/modules/markets/node/index.ts";
-import { shakeHandsAsDialer } from "../../p2p/peers/handshake.ts";
-import { createHost } from "../../p2p/transport/host.ts";
-import { CONSENSUS_PROTOCOL, HANDSHAKE_PROTOCOL } from "../../p2p/wire.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import { addressesOf, hostOptions, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+import { addressesOf, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
 
 const inquiriesOf = (configuredPlan?: object) => [{ name: "markets", ...markets.inquiry({ configuredPlan }) }];
 
@@ -59,26 +55,4 @@ t.test("X8: validators with another switch or none, each learns what the others 
     nodes.flatMap(({ gone }) => gone),
     [],
   );
-});
-
-t.test("X8: a validator that does not know the question is an older release, and keeps its link and its score", async (t) => {
-  const marketsPlan = { fromHeight: 7, parametersHash: "ab".repeat(32) };
-  const node = await startNode({ validators: validatorsOf(2), self: ValidatorIndex.of(0), inquiries: inquiriesOf(marketsPlan) });
-  t.teardown(() => stopAll([node]));
-  const older = await createHost(hostOptions(1), () => false);
-  await older.start();
-  t.teardown(() => older.stop());
-  await older.handle(CONSENSUS_PROTOCOL, () => undefined);
-  const connection = await older.dial(multiaddr(node.network.addresses[0] ?? ""));
-  const context = {
-    ...hostOptions(1),
-    session: new Uint8Array(16).fill(1),
-    ownNodeKey: older.peerId.publicKey?.raw ?? new Uint8Array(),
-    remoteNodeKey: connection.remotePeer.publicKey?.raw ?? new Uint8Array(),
-    check: () => undefined,
-  };
-  t.ok((await shakeHandsAsDialer(await connection.newStream(HANDSHAKE_PROTOCOL), context, AbortSignal.timeout(10_000))).ok);
-  await connection.newStream(CONSENSUS_PROTOCOL);
-  await until("it was asked", () => node.links.get(1) === true && node.network.peers[0]?.markets !== undefined);
-  t.match(node.network.peers, [{ markets: "olderRelease", isLinked: true, score: 0 }]);
 });

@@ -9,8 +9,8 @@ export interface MarketsPlan {
   readonly parametersHash: string;
 }
 
-/** A peer's reported plan. none: it has no markets, now or later. olderRelease: its release lacks the inquiry. */
-export type ReportedMarketsPlan = MarketsPlan | "none" | "olderRelease";
+/** A peer's reported plan. none: it has no markets, now or later. */
+export type ReportedMarketsPlan = MarketsPlan | "none";
 
 /** Height (8 bytes, little-endian), then the hash. All are zero for a node without markets. */
 export const MARKETS_PLAN_BYTES = 40;

@@ -22,7 +22,7 @@ export const durations = t
 
 const pool = t.object({ transactions: count, bytes: count });
 const marketsPlan = t.object({ fromHeight: count.describe("0: from genesis"), parametersHash: t.hash });
-const reportedMarkets = t.either(t.literal("none", "olderRelease"), marketsPlan).describe("olderRelease: the validator cannot be asked");
+const reportedMarkets = t.either(t.literal("none"), marketsPlan);
 
 const peer = t.object({
   peer: t.string.describe("libp2p peer id"),

@@ -17,7 +17,6 @@ const TOLD: readonly (ReportedMarketsPlan | undefined)[] = [
   { ...OWN, fromHeight: 101 },
   { ...OWN, parametersHash: "cd".repeat(32) },
   "none",
-  "olderRelease",
   undefined,
 ];
 const peers = [
@@ -25,15 +24,14 @@ const peers = [
   { validator: undefined, markets: "none" as const },
 ];
 
-t.test("X8: otherPlansOf names who differs, and an older release while the switch lies ahead", async (t) => {
+t.test("X8: otherPlansOf names who differs", async (t) => {
   const cases = [
-    { marketsPlan: OWN, executedHeight: 99, named: [1, 2, 3, 4] },
-    { marketsPlan: OWN, executedHeight: 100, named: [1, 2, 3] },
-    { marketsPlan: undefined, executedHeight: 99, named: [0, 1, 2] },
+    { marketsPlan: OWN, named: [1, 2, 3] },
+    { marketsPlan: undefined, named: [0, 1, 2] },
   ];
-  for (const { marketsPlan, executedHeight, named } of cases) {
+  for (const { marketsPlan, named } of cases) {
     const expected = named.map((validator) => ({ validator, markets: TOLD[validator] }));
-    t.strictSame(otherPlansOf({ marketsPlan, peers, replica: { executedHeight } }), expected);
+    t.strictSame(otherPlansOf({ marketsPlan, peers }), expected);
   }
 });
 
