@@ -48,7 +48,7 @@ function describeClocks(peers: Infer<typeof statusSchema>["peers"]): string | nu
   return offsets.length === 0 ? null : offsets.join(", ");
 }
 
-/** Undefined if the response has another shape, as that of an older release. */
+/** Undefined if the response has another shape. */
 export function describeStatus(json: unknown): string | undefined {
   const status = statusSchema.read(json);
   if (status === undefined) return undefined;

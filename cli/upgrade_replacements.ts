@@ -25,7 +25,7 @@ export interface ReplacedTable {
   readonly module: string;
   readonly table: string;
   readonly fate: TableFate;
-  /** Null: the node runs an earlier release, which does not count them. */
+  /** Null: the node runs release 0.7.0, which does not count them. */
   readonly rows: number | null;
   /** Those of the first rows, as JSON. */
   readonly keys: readonly unknown[];

@@ -2,7 +2,7 @@
 
 import { lateAfterMs } from "../types/rpc/progress.ts";
 
-/** `isLate` is the node's own verdict. Links, streams and nodes of earlier releases give none. */
+/** `isLate` is the node's own verdict. Links, streams and some proxies give none. */
 export interface Report {
   readonly height: number;
   readonly isLate?: boolean | undefined;

@@ -19,7 +19,7 @@ export interface CommandHelp {
 export interface FaultDeclaration<Name, In extends Layer, Own extends Fields, Command extends CommandHelp | undefined, Action> {
   /** The `type` in a scenario file and in code, and the command of a running testnet. */
   readonly name: Name;
-  /** The fault's name in an earlier release, which is still accepted. */
+  /** Another name for the fault, which saved scenario files may have. */
   readonly formerly?: string;
   /** One sentence for the help, the manual and editors. */
   readonly about: string;

@@ -45,7 +45,7 @@ export interface Field<Input = unknown, Value = unknown, Is extends Presence = "
   readonly default?: Value;
   /** For editors, and for the help and the manual if the field can be left out. */
   readonly about?: string;
-  /** The field's name in an earlier release, which is still accepted. */
+  /** Another name for the field, which saved scenario files may have. */
   readonly formerly?: string;
   /** Never set: it only carries the type. */
   readonly input?: Input;

@@ -41,7 +41,7 @@ export interface Node {
   readonly call: CallRoute;
   readonly light: NodeLightClient;
   readonly progress: NodeProgress;
-  /** Whether its last response had a height. One of an earlier release has none. */
+  /** Whether its last response had a height. A proxy may drop that header. */
   readonly hasHeaders: () => boolean;
 }
 

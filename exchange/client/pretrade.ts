@@ -1,6 +1,6 @@
 /** CL47: what is read before an order. No request here depends on the market, side, size or price of an encrypted one. */
 
-import { type Answer, isUnavailable, lacksRoute, orUndefined } from "../../client/http.ts";
+import { type Answer, isUnavailable, orUndefined } from "../../client/http.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { HUB } from "../../types/markets/root_limits.ts";
 import type { SubaccountId } from "../../types/markets/terms.ts";
@@ -17,7 +17,7 @@ export interface PretradeQuery {
   readonly own?: SubaccountId | undefined;
   /** Only for an order that is not encrypted: the other markets' prices may then be missing. */
   readonly market?: number | undefined;
-  /** The order may need a deposit or a transfer. Without this, a node of an earlier release is not asked for money or shards. */
+  /** The order may need a deposit or a transfer. Without this, a node whose proxy does not pass the route is not asked for money or shards. */
   readonly needsMoney?: boolean | undefined;
 }
 
@@ -36,8 +36,8 @@ export type BestPrices = Pick<BookAnswer, "bids" | "asks" | "mark" | "shard">;
 type Node = Pick<ExchangeRpc, "call" | "agent" | "subaccount" | "account">;
 
 /** For this long a node that lacked the route is not asked for it again. */
-const EARLIER_MS = 60_000;
-/** A node of an earlier release takes one request for each balance. With more assets, none is read. */
+const GENERAL_MS = 60_000;
+/** The general routes take one request for each balance. With more assets, none is read. */
 const BALANCES_MAX = 16;
 
 export function bestPricesIn({ prices, hasShards }: Pretrade, market: number): BestPrices {
@@ -47,30 +47,28 @@ export function bestPricesIn({ prices, hasShards }: Pretrade, market: number): B
 }
 
 export function createPretradeReader(): (rpc: Node, query: PretradeQuery) => Promise<Answer<Pretrade>> {
-  let earlierUntilMs = 0;
+  let generalUntilMs = 0;
   return async (rpc, query) => {
-    if (performance.now() < earlierUntilMs) return readFromEarlier(rpc, query);
+    if (performance.now() < generalUntilMs) return readFromGeneral(rpc, query);
     const { own, market } = query;
     const answer = await rpc.call(pretradeRoute, { account: own?.owner, subaccount: own?.number, market });
     // A proxy may pass only the routes that it knows.
     if (!isUnavailable(answer)) return answer;
-    const earlier = await readFromEarlier(rpc, query);
-    if (earlier.ok) earlierUntilMs = performance.now() + EARLIER_MS;
-    return earlier;
+    const general = await readFromGeneral(rpc, query);
+    if (general.ok) generalUntilMs = performance.now() + GENERAL_MS;
+    return general;
   };
 }
 
 const NOTHING = { ok: true, value: undefined } as const;
 const readShards = /* @__PURE__ */ select(shardsRoute.response, [{ markets: ["market", "shard"] }]).read;
-/** A release without the route has no shards. */
-const orUnsharded = <T>(answer: Answer<T>): Answer<T | undefined> => (lacksRoute(answer) ? NOTHING : orUndefined(answer));
 
-/** The same from the routes of release 0.5.0. */
-async function readFromEarlier(rpc: Node, { own, market, needsMoney }: PretradeQuery): Promise<Answer<Pretrade>> {
+/** The same from the general routes, for a proxy that passes only those. */
+async function readFromGeneral(rpc: Node, { own, market, needsMoney }: PretradeQuery): Promise<Answer<Pretrade>> {
   const [list, agent, shards] = await Promise.all([
     rpc.call(marketsRoute, {}),
     own === undefined ? NOTHING : rpc.agent(own.owner).then(orUndefined),
-    needsMoney === true ? rpc.call(shardsRoute, {}, { read: readShards }).then(orUnsharded) : NOTHING,
+    needsMoney === true ? rpc.call(shardsRoute, {}, { read: readShards }).then(orUndefined) : NOTHING,
   ]);
   if (!list.ok) return list;
   if (!agent.ok) return agent;

@@ -21,7 +21,7 @@ export function writeProgress(headers: { set(name: string, value: string): void 
   if (isLate) headers.set(LATE, "1");
 }
 
-/** Undefined for a response of a proxy, or of a node of an earlier release. */
+/** Undefined for a response of a proxy. */
 export function readProgress(headers: { get(name: string): string | null }): Progress | undefined {
   const text = headers.get(HEIGHT) ?? "";
   return /^\d{1,15}$/.test(text) ? { height: Number(text), isLate: headers.get(LATE) === "1" } : undefined;

@@ -16,7 +16,7 @@ export type UnindexedOrder = Pick<OrderView, "market" | "symbol" | "id" | "side"
 
 const INDEX_POLLING = { countMax: 40, pauseMs: 50 };
 
-/** CL28: a node answers from the events of the order's block. One of an earlier release waits for its index, and until then may report
+/** CL28: a node answers from the events of the order's block. One that lags may report
  *  an earlier order with the same id. */
 export async function outcomeOf(
   { client }: MarketsContext,

@@ -20,8 +20,8 @@ export const withSigner = (command: Command): Command =>
     .option("--seed-file <file>", "your account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
 
-/** The catalog by which to print decimals, or undefined to print whole numbers. A pipe gets the whole numbers that scripts for release
- *  0.2.0 parse, unless `market` is a symbol, which that release did not accept. */
+/** The catalog by which to print decimals, or undefined to print whole numbers. A pipe gets whole numbers, which scripts parse, unless
+ *  `market` is a symbol. */
 export async function catalogToShow(options: Reading, market = ""): Promise<Catalog | undefined> {
   if (options.json === true || options.raw === true) return undefined;
   return isForPeople() || isSymbol(market) ? readCatalog(options) : undefined;

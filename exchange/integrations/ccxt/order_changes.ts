@@ -261,7 +261,7 @@ async function readAccount({ lookup, markets }: Connection, { account, isTrigger
   return { ...EMPTY_ACCOUNT, ...(await lookup.health(account)), orders };
 }
 
-/** X70: a node of an earlier release does not report the flag, but a position's `buys` and `sells` count only the orders without it. A
+/** X70: a node that leaves out the flag does not prove it unset, but a position's `buys` and `sells` count only the orders without it. A
  *  guess could open a position. The orders are read twice, since they may change between the reads. */
 async function inferReduceOnly(connection: Connection, old: KnownOrder): Promise<boolean> {
   const { account, market, side, id } = old;

@@ -256,7 +256,7 @@ export class Lookup {
     const name = { account, isTrigger: false, id };
     const known = this.sent.known(name);
     const isSame = known?.market === market && known.side === side && known.rejection === undefined;
-    // The node reports a flag only if it is set, and earlier releases never do.
+    // The node reports a flag only if it is set.
     const mode = isPostOnly ? "postOnly" : undefined;
     const reported = { type: "limit", mode, isReduceOnly, sentMs: order.placedMs } as const;
     const terms: KnownOrder = { ...reported, ...(isSame ? known : {}), ...name, market, side, price, tillMs };

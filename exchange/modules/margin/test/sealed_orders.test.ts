@@ -14,7 +14,7 @@ const BY_TIME = /^\/v1\/(certificates\/\d+.*|pretrade\?market=1)$/;
 const refusal = (status: number, code: string) =>
   Response.json({ error: { code, message: code, canRetry: false, advice: "none" } }, { status });
 
-/** `isEarlier`: the node lacks the route, as one of release 0.5.0 does. */
+/** `isEarlier`: the route is missing, as behind a proxy. */
 async function shownBy(send: (fetch) => Promise<unknown>, { isEarlier }) {
   const requests = new Set<string>();
   let envelope: object | undefined;
