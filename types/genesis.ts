@@ -97,6 +97,8 @@ export interface Genesis {
   readonly members?: MembersParameters | undefined;
   /** UP8: the declared modules that the chain begins with. Its sequence and height are 0. */
   readonly plan?: UpgradePlan | undefined;
+  /** CN1: nodes are closed by default. Only the file has this mark: it is not encoded, so the chain id does not cover it. */
+  readonly private?: boolean | undefined;
 }
 
 const text = ssz.byteList(64);

@@ -202,7 +202,10 @@ export const configSchema = strict({
   })
     .optional()
     .describe("Admits only the present and next validators, registered builders and own nodes, and publishes no address."),
-  open: z.boolean().optional().describe("On a chain of raw bytes, where `closed` is the default, lets anybody connect, read and write."),
+  open: z
+    .boolean()
+    .optional()
+    .describe("Lets anybody connect where `closed` is the default: on a chain of raw bytes, or with a `private` genesis."),
   rpc: strict({
     host: z
       .string({ error: "must be an address to listen on" })

@@ -273,6 +273,10 @@ export const genesisSchema = strict({
     .describe(
       "Modules that are active from the start. `sealstone genesis --application` sets it. The chain id does not cover a plan that only switches fast finality on.",
     ),
+  private: z
+    .boolean({ error: "must be true or false" })
+    .optional()
+    .describe("Closes every node unless it has `open`. `createReplicaNetwork` sets it. The chain id does not cover it."),
 });
 
 /** Reads and checks a genesis file. Throws CommandFailure "usage" naming every mistake by its path. */
@@ -292,8 +296,8 @@ export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
   const decoded = genesisCodec.decode(genesisCodec.encode(genesis));
   if (!decoded.ok) throw new CommandFailure("usage", `genesis ${path} has no canonical encoding (${decoded.reason})`);
   requireDistinctKeys(path, genesis);
-  // E41: the encoding does not hold every field of `members`.
-  return genesis.members === undefined ? decoded.value : { ...decoded.value, members: genesis.members };
+  // The encoding holds neither every field of `members` (E41) nor `private` (CN1).
+  return { ...decoded.value, ...definedOf({ members: genesis.members, private: genesis.private }) };
 }
 
 export function validatorFromJson(json: ValidatorJson): Genesis["validators"][number] {

@@ -7,10 +7,13 @@ import type { NodeConfig } from "../config/config.ts";
 import type { Machine } from "../machine/machine.ts";
 
 type Choice = Pick<NodeConfig, "closed" | "open">;
+type Chain = Pick<Genesis, "application" | "private">;
 
 /** Raw bytes need no account and pay no fee, so any peer could read and fill that log. */
-export const closedOf = ({ closed, open }: Choice, { application }: Pick<Genesis, "application">): NodeConfig["closed"] =>
-  closed ?? (application === "null" && open !== true ? { ownNodes: [] } : undefined);
+export const isPrivateChain = (chain: Chain): boolean => chain.private === true || chain.application === "null";
+
+export const closedOf = ({ closed, open }: Choice, chain: Chain): NodeConfig["closed"] =>
+  closed ?? (isPrivateChain(chain) && open !== true ? { ownNodes: [] } : undefined);
 
 /** Undefined for a node that admits everybody. */
 export function closedOptionsOf(

@@ -12,6 +12,7 @@ import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { genesisToJson, type ValidatorJson } from "../../node/config/genesis_file.ts";
 import { keyFileText, newKeys } from "../../node/config/key_store.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { isPrivateChain } from "../../node/network/closed.ts";
 import { publicPartOf } from "../../node/operator/new_genesis.ts";
 import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -39,7 +40,7 @@ const PASSPHRASE_BYTES = 24;
 export interface NewNetwork {
   /** Called for each cluster. */
   readonly genesisOf: (validators: readonly ValidatorJson[]) => Promise<Genesis>;
-  /** No node admits a stranger. A raw log is always private, since anybody who reaches it could fill it for free. */
+  /** Marks the genesis, so that no node admits a stranger, not even one that is added later (CN1). */
   readonly isPrivate?: boolean | undefined;
   /** The secrets of accounts, which belong to no host. */
   readonly accountFiles: readonly Omit<ExportedFile, "isSecret">[];
@@ -89,9 +90,10 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   }));
   const publicParts = await Promise.all(secrets.slice(0, validators.length).map(({ keys }) => publicPartOf(keys, 1)));
   const geneses = await Promise.all(
-    Array.from({ length: target.clusters ?? 1 }, (_, cluster) =>
-      genesisOf(publicParts.filter((_, at) => (validators[at]?.cluster ?? 0) === cluster)),
-    ),
+    Array.from({ length: target.clusters ?? 1 }, async (_, cluster) => ({
+      ...(await genesisOf(publicParts.filter((_, at) => (validators[at]?.cluster ?? 0) === cluster))),
+      ...(network.isPrivate === true && { private: true }),
+    })),
   );
   const firstOf = (cluster: number) => validators[cluster * target.validators] as PlacedValidator;
   const ofNodes = peersOf(geneses.flatMap(({ plan }) => plan?.modules ?? [])).map(({ name }) => name);
@@ -101,7 +103,7 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
     validators,
     fullNodes,
     programNodes,
-    isPrivate: network.isPrivate === true || geneses.some(({ application }) => application === "null"),
+    isPrivate: geneses.some(isPrivateChain),
     keepsAllBlocks: geneses.some(areBlocksData),
     geneses: geneses.map((genesis) => jsonText(genesisToJson(genesis))),
     services: services.map(({ peer, ...service }) => ({ ...service, nodes: [firstOf(0), firstOf(peer)] })),
