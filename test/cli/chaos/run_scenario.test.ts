@@ -7,7 +7,7 @@ const clients = [async () => undefined];
 const example = (name: string): URL => new URL(`../../../examples/${name}`, import.meta.url);
 
 t.test("CF21, CF22: a scenario is a name, a file or an object, and beside clients it has no random operations", async (t) => {
-  const own = { application: example("names.ts"), builder: example("builder.ts"), seed: 7 };
+  const own = { application: example("names.ts"), builder: example("../exchange/examples/builder.ts"), seed: 7 };
   for (const scenario of ["all_killed", { version: 1, modules: { perSecond: 9 } }]) {
     const { each } = await prepareScenario({ scenario, clients, ...own });
     t.has(each.scenario, { seed: 7, modules: { perSecond: 0, genesis: [{ name: "names" }] }, workload: { hasOutsideClients: true } });

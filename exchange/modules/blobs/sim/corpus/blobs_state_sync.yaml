@@ -1,5 +1,5 @@
 # A plan activates blobs. They stay readable without any f validators while one returns by state sync and one is replaced.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: blobs_state_sync
 seed: 1717

@@ -1,5 +1,5 @@
 # Beside rent and fees, blobs are shared among five validators of unequal weights, whose runs do not divide evenly.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: blobs_weights
 seed: 1718

@@ -1,6 +1,6 @@
 # The relayer is dead until long calls have filled both outboxes as far as one sender may, and then works them off.
 # Covers: BR77
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: bridges_full_outbox
 seed: 1605

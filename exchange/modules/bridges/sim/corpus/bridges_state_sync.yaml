@@ -1,5 +1,5 @@
 # Plans activate bridges on two running chains. Packets flow while validators restart, return by state sync, and are replaced.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: bridges_state_sync
 seed: 1696

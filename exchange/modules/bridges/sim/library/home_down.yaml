@@ -1,5 +1,5 @@
 # Prices fall while the source chain of pledged collateral is down: it is seized all the same, and its buyer redeems it afterwards.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: home_down
 seed: 1604

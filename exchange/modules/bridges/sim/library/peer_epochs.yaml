@@ -1,5 +1,5 @@
 # The peer replaces its whole validator set under traffic: the bridge follows it, and takes no relay from a retired set.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: peer_epochs
 seed: 1602

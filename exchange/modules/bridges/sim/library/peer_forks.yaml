@@ -1,5 +1,5 @@
 # A quorum of the peer signs a second chain that pays a thief: a relayer freezes the bridge, and the loss stays within the bucket.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: peer_forks
 seed: 1603

@@ -1,5 +1,5 @@
 # Two relayers race and one lies, and then the honest ones die past the deadlines: each packet is delivered or refunded, once.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: relayers
 seed: 1601

@@ -1,5 +1,5 @@
 # The chain stands for three challenge periods while channels are closing.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: channels_halt
 seed: 2021

@@ -1,7 +1,7 @@
 # A plan activates custody on a running chain without an encrypted mempool. Witnesses without accounts report and sign, while a validator
 # restarts, another is replaced, and a third begins anew from a snapshot. After every block the module equals its model.
 # Covers: CU3, CU5, MK41
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: custody_plan_members
 seed: 5501

@@ -1,7 +1,7 @@
 # A plan activates the guards on a chain with open perpetuals. Bots are paused and resume, and second keys act, while a validator restarts,
 # another is replaced, and a third begins anew from a snapshot. After every block the module equals its model.
 # Covers: X68, X69, DM8
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: guards_plan_members
 seed: 3011

@@ -1,5 +1,5 @@
 # Runaway bots are paused and resume while a validator is killed: all validators agree on every pause and every daily limit.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: runaway_bots
 seed: 3012

@@ -1,5 +1,5 @@
 # Hidden pools beside congestion fees, rent, statements, guards and a builder, while every validator restarts once.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: hidden_beside_others
 seed: 2337

@@ -1,5 +1,5 @@
 # Nearly every block has transfers and no sealed lane, so the blocks that request shares are executed before their CC is checked.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: hidden_plain_blocks
 seed: 2338

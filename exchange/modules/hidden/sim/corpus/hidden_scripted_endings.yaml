@@ -1,7 +1,7 @@
 # Two margin pools are held at an edge. The venue retires one twice, and settles the other's perpetual at the price from before the rise.
 # Each must end at the market's price. The name selects the clients of ending_script.ts.
 # Covers: HO45, HO46
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: hidden_scripted_endings
 seed: 2346

@@ -1,5 +1,5 @@
 # A plan activates hidden pools. They go on while one validator returns by state sync, and until a second replacement brings a fresh key.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: hidden_state_sync
 seed: 23341

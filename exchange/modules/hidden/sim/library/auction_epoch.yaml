@@ -1,5 +1,5 @@
 # The validators change while hidden auctions are opened, and one sends false shares: fills equal those of a plain auction.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: auction_epoch
 seed: 2335

@@ -1,5 +1,5 @@
 # A validator is down and the price jumps: each midpoint auction crosses at a fresh index in its collar, or is void.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: midpoint_jump
 seed: 2339

@@ -1,5 +1,5 @@
 # The price falls 30 %, slowly and then at once, while half of the private margin accounts are offline: no equity is negative.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: offline_crash
 seed: 2336

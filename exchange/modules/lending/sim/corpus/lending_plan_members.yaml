@@ -1,5 +1,5 @@
 # A plan adds lending beside open perpetuals. Loans go through a crash while one validator returns by state sync and one is replaced.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: lending_plan_members
 seed: 3938

@@ -1,5 +1,5 @@
 # Collateral crashes while a validator is killed: it is sold or seized, hedges go bankrupt, and debts stay within the pool.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: lending_crash
 seed: 3839

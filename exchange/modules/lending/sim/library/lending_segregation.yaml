@@ -1,5 +1,5 @@
 # Debtors hold perpetuals when their venue switches to segregated margin. One validator misses that, and one is wiped later.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: lending_segregation
 seed: 3840

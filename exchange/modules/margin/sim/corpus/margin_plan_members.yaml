@@ -2,7 +2,7 @@
 # validator restarts, another is replaced, and a third begins anew from a snapshot. After every block the module equals its model, no scaled
 # base unit is lost and no equity is below 0.
 # Covers: MC1, MC4, MC5, DM8
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: margin_plan_members
 seed: 2902

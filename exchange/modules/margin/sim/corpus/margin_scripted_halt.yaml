@@ -1,7 +1,7 @@
 # A contract's settlement comes due in a halt of the chain, during which the price falls by 8 %. It must wait for the new price.
 # The name selects the clients of scripted_run.ts, and a venue's delay of 10 s.
 # Covers: X500, X501
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: margin_scripted_halt
 seed: 2951

@@ -1,5 +1,5 @@
 # Two plans raise margin from version 1 to 3 while traders amend stops. One validator misses the second, and another restarts.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: margin_amendments
 seed: 2903

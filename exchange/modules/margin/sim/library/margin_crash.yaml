@@ -1,5 +1,5 @@
 # Perpetuals go through a crash while a validator is killed: every scaled base unit is conserved, and no equity falls below zero.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: margin_crash
 seed: 1010

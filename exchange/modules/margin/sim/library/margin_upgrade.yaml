@@ -1,5 +1,5 @@
 # One plan brings markets 2, venue, oracles and margin to a chain that trades, and a validator that is down executes it late.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: margin_upgrade
 seed: 2902

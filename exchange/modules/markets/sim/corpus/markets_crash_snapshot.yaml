@@ -2,7 +2,7 @@
 # lies in the markets is conserved, reserves are what open orders need, and no book is crossed, after every block; all state roots are as
 # the model has them.
 # Covers: MC1, MC2, MC3
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: markets_crash_snapshot
 seed: 1201

@@ -1,7 +1,7 @@
 # Spam fills 48 blocks. Cancels of open orders are final within a few of them. A cancel beside a transfer, one of no order, and one
 # behind its sender's transfer wait their turn.
 # Covers: FE6, FE7, MK20
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: markets_flood
 seed: 1206

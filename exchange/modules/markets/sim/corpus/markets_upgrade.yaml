@@ -2,7 +2,7 @@
 # upgrade, one is down during it and executes it late, and one loses its store and executes both versions again. All receipts and state roots are
 # as the model has them.
 # Covers: X72, UP11, MC1, MC2, MC3
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: markets_upgrade
 seed: 1202

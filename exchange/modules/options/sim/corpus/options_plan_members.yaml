@@ -2,7 +2,7 @@
 # bankrupt, and a vault ends a round, while a validator restarts, another is replaced, and a third begins anew from a snapshot. After every
 # block both modules equal their models, no scaled base unit is lost and no equity is below 0.
 # Covers: MC1, MC4, MC5, DM8
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: options_plan_members
 seed: 3001

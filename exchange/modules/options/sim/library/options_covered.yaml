@@ -1,5 +1,5 @@
 # Covered series expire through a fall on a venue with segregated margin, while two validators restart in turn.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: options_covered
 seed: 3003

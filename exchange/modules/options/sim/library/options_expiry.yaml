@@ -1,5 +1,5 @@
 # Options expire and a vault ends its round while one validator restarts, one is replaced and one loses its store.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: options_expiry
 seed: 3002

@@ -1,5 +1,5 @@
 # Programs run beside markets, rent, congestion fees and statements, and a validator restarts.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: programs_rent_fees
 seed: 1915

@@ -1,5 +1,5 @@
 # Beside rent, all validators stand for three periods in the middle of disputes, and no honest party loses one.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: rollups_halt
 seed: 2102

@@ -1,5 +1,5 @@
 # A plan activates rollups. False claims are refuted while one validator returns by state sync and one is replaced.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: rollups_state_sync
 seed: 2101

@@ -1,5 +1,5 @@
 # A plan activates settlement. Offers and dividends go on while one validator returns by state sync and one is replaced.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: settlement_state_sync
 seed: 5153

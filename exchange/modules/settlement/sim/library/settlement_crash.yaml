@@ -1,5 +1,5 @@
 # A plan brings offers and dividends to a chain that trades, and validators are killed: no swap is half done, nobody paid twice.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: settlement_crash
 seed: 5153

@@ -1,5 +1,5 @@
 # Sealed and open orders on moving markets, beside dividends, while a validator restarts.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: shards_sealed
 seed: 1802

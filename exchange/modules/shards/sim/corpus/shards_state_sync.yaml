@@ -1,5 +1,5 @@
 # A plan activates shards. Markets move under orders while one validator returns by state sync and one is replaced.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: shards_state_sync
 seed: 1805

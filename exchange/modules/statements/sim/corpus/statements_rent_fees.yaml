@@ -1,5 +1,5 @@
 # Accounts are watched beside rent and congestion fees, and a validator restarts.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: statements_rent_fees
 seed: 1519

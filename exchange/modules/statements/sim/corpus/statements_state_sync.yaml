@@ -1,5 +1,5 @@
 # A plan activates statements. Watched accounts pay and trade while one validator returns by state sync and one is replaced.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: statements_state_sync
 seed: 1518

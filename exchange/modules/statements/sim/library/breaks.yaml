@@ -1,5 +1,5 @@
 # Every class of break is planted, and the agent is killed during repairs: all are found, none invented, nothing is paid twice.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: breaks
 seed: 1517

@@ -1,7 +1,7 @@
 # A plan activates private transfers. The operator cheats in every other batch and owners exit, while a validator restarts, another is
 # replaced, and a third begins anew from a snapshot.
 # Covers: ZK13
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: validity_plan_members
 seed: 2201

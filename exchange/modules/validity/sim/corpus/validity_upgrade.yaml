@@ -1,7 +1,7 @@
 # Private transfers begin in version 1, a plan upgrades them while accounts hold money, and the venue then retires the rollup. The operator
 # cheats in every other batch, owners exit in both ways, and a validator restarts.
 # Covers: ZK16, ZK17, ZK19
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: validity_upgrade
 seed: 2202

@@ -1,6 +1,6 @@
 # A plan gives the venue keys and a guardian. They announce, approve and strike out while one validator returns by state sync
 # and one is replaced. Every validator must agree with the venue's model on what runs, and when.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: venue_state_sync
 seed: 6401

@@ -1,5 +1,5 @@
 # The venue's keys and its guardian act while a validator is killed and one is replaced: all agree on what runs, and when.
-# yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
+# yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: venue_keys
 seed: 6401
