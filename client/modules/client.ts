@@ -100,8 +100,7 @@ export function createClientWith(options: ClientOptions, adapt: (methods: Omit<C
   const explained = { subject: "The transaction", resume: transactions.resume };
   const methods = adapt({
     account: session.signer?.id,
-    // CL16: a single node that has chosen the chain is trusted.
-    provesTerms: session.options.chainId !== undefined || session.nodes.inOrder().length > 1,
+    provesTerms: session.provesTerms,
     pay: (payment) => pay(context, payment),
     balance: (query) => balance(context, query),
     deposits: (query) => deposits(context, query),

@@ -14,6 +14,7 @@ interface Details extends Pick<ClientError, "type" | "reason" | "advice"> {
   readonly receipt?: Receipt;
   readonly transaction?: PreparedTransaction;
   readonly mayHappenUntil?: Height | "never" | undefined;
+  readonly isRejected?: boolean | undefined;
   readonly mayBePublic?: boolean | undefined;
   readonly retry?: Retry;
   readonly cause?: unknown;
@@ -37,8 +38,11 @@ export class ClientError extends Error {
     | "resultLost"
     | (string & {});
   readonly advice: string;
-  /** The last block in which the transaction may still be executed. Until this is "never", a new transaction could repeat its effect. */
+  /** The last block in which the transaction may still be executed. Until this is "never", a new transaction could repeat its effect.
+   *  "never" is one node's word for orders and cancels, with `prove: false`, and for a client with one node and no `chainId`. */
   readonly mayHappenUntil: Height | "never";
+  /** A node has rejected the transaction, and `reason` says why. That node still has the signed bytes. */
+  readonly isRejected: boolean;
   /** The transaction was encrypted and given to a node, so others may have read it, or still may. They could get ahead of a new one. */
   readonly mayBePublic: boolean;
   /** If `type` is "executed", or if a read fails after the transaction has succeeded. */
@@ -53,13 +57,14 @@ export class ClientError extends Error {
     this.reason = reason;
     this.advice = advice;
     this.mayHappenUntil = mayHappenUntil;
+    this.isRejected = more.isRejected === true;
     this.mayBePublic = more.mayBePublic === true;
     this.#retry = retry;
     Object.defineProperties(this, { receipt: { value: receipt }, transaction: { value: transaction } });
   }
 
-  /** CL17: submits the same signed bytes again and waits for their result, so it never pays twice. Unless `type` is "unfinished" there is
-   *  nothing to wait for, and it rejects with this error. */
+  /** CL17: submits the same signed bytes again and waits for their result, so it never pays twice. If they are rejected, it may
+   *  pay for an empty transaction that takes their nonce. Unless `type` is "unfinished" it rejects with this error. */
   retry(options?: WaitOptions): Promise<Receipt> {
     return this.#retry?.(options) ?? Promise.reject(this);
   }
@@ -123,14 +128,14 @@ export function receiptOrThrow(
       receipt: result,
     });
   }
-  const { transaction, mayHappenUntil } = result;
+  const { transaction, mayHappenUntil, isRejected } = result;
   const message =
     mayHappenUntil === "never"
       ? `${subject} was rejected (${reason}). ${advice}`
       : reason === "resultLost"
         ? `${subject} has no known result (${reason}). ${advice}`
-        : `${subject} has no result yet (${reason}). ${advice} It may have been executed, or still be until block ${mayHappenUntil}. ` +
+        : `${subject} ${isRejected ? "was rejected" : "has no result yet"} (${reason}). ${advice} It may have been executed, or still be until block ${mayHappenUntil}. ` +
           "Do not send a new one: call retry() on this error, which can never execute it twice.";
   const retry: Retry = async (options) => receiptOrThrow(await resume(transaction, options), context);
-  throw new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, mayBePublic, retry });
+  throw new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, isRejected, mayBePublic, retry });
 }

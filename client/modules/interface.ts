@@ -128,8 +128,9 @@ export type OperationResult<Error extends string = never> =
       readonly advice: string;
       /** For `client.resume`. */
       readonly transaction: PreparedTransaction;
-      /** The last block in which it may be executed. "never" is the word of the node that rejected it. */
+      /** The last block in which it may be executed. See `ClientError`. */
       readonly mayHappenUntil: Height | "never";
+      readonly isRejected?: boolean;
       readonly mayBePublic?: Exposure["mayBePublic"];
     };
 

@@ -19,6 +19,7 @@ import {
   type Followed,
   type Following,
   followSigned,
+  mayBeEqual,
   type Sender,
 } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
@@ -51,7 +52,12 @@ const PRIORITY_IN_FLIGHT_MAX = 32;
 /** CL43: the share of a request's deadline for which the call after a failed transaction waits for another node. */
 const SUSPECT_WAIT_SHARE = 0.05;
 
-type Sent = Naming & WaitOptions & Pick<Offers, "earlier"> & Pick<TransactionOptions, "order" | "onReported">;
+interface Sent extends Naming, WaitOptions, Pick<Offers, "earlier">, Pick<TransactionOptions, "order" | "onReported"> {
+  /** CL17: whether a node's rejection counts as "never" without a proof. */
+  readonly isFinal?: boolean | undefined;
+  /** A node has rejected it. */
+  readonly isRejected?: boolean | undefined;
+}
 
 const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
 
@@ -78,7 +84,7 @@ export function createTransactions(session: Session): Transactions {
     const { draft } = drafted;
     const signed = await sign(draft, options);
     if (!signed.ok) return notSent(signed);
-    const how = { parts: encoded.parts, codes, prove };
+    const how = { parts: encoded.parts, codes, prove, isFinal: mayBeEqual(encoded.slots) };
     sentWith.set(signed.transaction, how);
     const [preferred] = session.nodes.inOrder();
     const followed = await followSigned(signed.transaction, {
@@ -94,7 +100,7 @@ export function createTransactions(session: Session): Transactions {
         for (const sender of senders.values()) sender.forgetKey();
       },
     });
-    sentWith.set(followed.transaction, { ...how, earlier: followed.earlier });
+    sentWith.set(followed.transaction, { ...how, earlier: followed.earlier, isRejected: isRejection(followed) });
     options.onFollowed?.(followed.transaction);
     // CL26: the sender now reads its nonces, so this does not repeat.
     if (followed.mayRedraft) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
@@ -142,7 +148,7 @@ export function createTransactions(session: Session): Transactions {
       const transaction = { hash: hashTransaction(bytes), bytes };
       const how = sentWith.get(given) ?? {};
       sentWith.set(transaction, how);
-      return awaitResult(session, transaction, { ...how, ...options });
+      return awaitResult(session, transaction, { ...how, ...options, send: sendAsIs });
     },
   };
 }
@@ -277,9 +283,26 @@ const overNodes = ({ nodes, options }: Session, { urgent, signal }: Pick<Transac
 });
 
 /** For bytes that may have been submitted before. */
-async function awaitResult(session: Session, transaction: PreparedTransaction, how: Sent): Promise<OperationResult> {
-  return resultOf(session, await followSigned(transaction, { ...overNodes(session, how), earlier: how.earlier, wasSent: true }), how);
+async function awaitResult(
+  session: Session,
+  transaction: PreparedTransaction,
+  how: Sent & { readonly send?: SendAsIs },
+): Promise<OperationResult> {
+  const { send, signal, earlier } = how;
+  const settles = send !== undefined && !takesRejection(session, how);
+  // A second rejection ends the following at once, since it is settled below.
+  const wasSent = !(settles && how.isRejected);
+  const followed = await followSigned(transaction, { ...overNodes(session, how), earlier, wasSent });
+  if (!settles || followed.result.type === "executed" || (wasSent && !isRejection(followed))) return resultOf(session, followed, how);
+  const loaded = await import("./rejection.ts").catch(() => undefined);
+  const settled = await loaded?.settleRejected(session, followed, { send, signal });
+  return resultOf(session, { ...followed, ...settled }, { ...how, isFinal: settled?.isNever });
 }
+
+const isRejection = ({ result }: Followed): boolean => result.type !== "executed" && result.mayHappenUntil === "never";
+
+/** CL17: a caller that takes a node's word for a result takes it for a rejection too. */
+const takesRejection = ({ provesTerms }: Session, { prove, isFinal }: Sent): boolean => !provesTerms || prove === false || isFinal === true;
 
 /** CL18: proves what a node has reported, and explains it. */
 async function resultOf(session: Session, { result: followed, transaction, earlier }: Followed, how: Sent): Promise<OperationResult> {
@@ -291,7 +314,8 @@ async function resultOf(session: Session, { result: followed, transaction, earli
   if (followed.type !== "executed") {
     const isRejected = followed.mayHappenUntil === "never";
     const { reason, advice } = whyUnfinished(followed);
-    if (isRejected) return { ...unfinished, reason, advice: withWarning(advice, transaction), mayHappenUntil: "never" };
+    const mayHappenUntil = takesRejection(session, how) ? "never" : expiryHeight;
+    if (isRejected) return { ...unfinished, reason, advice: withWarning(advice, transaction), mayHappenUntil, isRejected };
     if (earlier.length === 0) return { ...unfinished, reason, advice };
     const others = `It was signed again with a higher fee, and may also run as ${earlier.map(({ hash }) => hash).join(" or ")}.`;
     return { ...unfinished, reason, advice: `${advice} ${others}` };

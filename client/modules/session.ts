@@ -44,6 +44,8 @@ export interface Session {
   readonly options: ClientOptions & { readonly deadlineMs: number; readonly requestDeadlineMs: number };
   readonly signer: SenderOptions["account"] | undefined;
   readonly nodes: Nodes;
+  /** CL16: false if a single node has chosen the chain, and so is trusted. */
+  readonly provesTerms: boolean;
   readonly checkProgress: ReturnType<typeof createProgressCheck>;
   readonly checkModules: CheckModules;
   readonly seen: SeenHeights;
@@ -95,6 +97,7 @@ export function createSession(given: ClientOptions, barrier: Barrier = () => Pro
     options,
     signer: signerOf(given.account),
     nodes,
+    provesTerms: chainId !== undefined || nodes.inOrder().length > 1,
     checkProgress: createProgressCheck(nodes),
     checkModules: createModuleCheck(),
     seen,

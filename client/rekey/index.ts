@@ -136,7 +136,9 @@ async function change(
       return { height: (await client.send([operation, ...operations], options)).height, agents };
     } catch (error) {
       // AK6: an agent that leaves meanwhile fails its revocation. That must not save the old key.
-      const mayRepeat = error instanceof ClientError && error.mayHappenUntil === "never" && !Object.hasOwn(api.errors, error.reason);
+      // A second change to the same key does no harm, so a rejection needs no proof.
+      const hasFailed = error instanceof ClientError && (error.mayHappenUntil === "never" || error.isRejected);
+      const mayRepeat = hasFailed && !Object.hasOwn(api.errors, error.reason);
       if (!mayRepeat || operations.length === 0) throw error;
       return { height: (await client.send([operation], options)).height, agents: [] };
     }

@@ -14,7 +14,7 @@ import { findCold } from "./cold.ts";
 
 /** Sends without waking. `nextNonce` lets it send from an account that is not open (CS5). */
 export type SendAsIs = (
-  operations: readonly ModuleOperation[],
+  operations: readonly (ModuleOperation | Operation)[],
   options: TransactionOptions & { readonly nextNonce?: number },
 ) => Promise<OperationResult>;
 

@@ -165,6 +165,16 @@ const withoutPretrade = {
   },
 };
 
+/** A page retries no rejected transaction. It tells its user that the transaction may still happen (CL17). */
+const withoutSettling = {
+  name: "without-settling",
+  enforce: "pre",
+  transform: (code, id) =>
+    id.endsWith("/client/modules/send.ts")
+      ? code.replace(/const settles = .*;/, "const settles = false;").replace('import("./rejection.ts")', "undefined")
+      : undefined,
+};
+
 /** A browser decides by itself which addresses bypass its proxy (CL53). */
 const withoutProxyBypass = {
   name: "without-proxy-bypass",
@@ -244,6 +254,7 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutRowRules,
     withoutConstantChecks,
     withoutPretrade,
+    withoutSettling,
     withoutProxyBypass,
     ...plugins,
   ],

@@ -4,9 +4,9 @@ import { ClientError } from "../../../client/modules/errors.ts";
 
 /** The same error with another `retry`. One without a transaction has nothing to retry, and stays as it is. */
 export function withRetry(error: ClientError, retry: ClientError["retry"]): ClientError {
-  const { message, type, reason, advice, transaction, mayHappenUntil, mayBePublic } = error;
+  const { message, type, reason, advice, transaction, mayHappenUntil, isRejected, mayBePublic } = error;
   if (transaction === undefined) return error;
-  return new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, mayBePublic, retry });
+  return new ClientError(message, { type, reason, advice, transaction, mayHappenUntil, isRejected, mayBePublic, retry });
 }
 
 /** Waits for the transfers that prepare an order or a withdrawal (SH24). */

@@ -12,8 +12,9 @@ export type Outcome =
   /** Only the same bytes may be submitted again. */
   | { readonly type: "undecided"; readonly error: ClientError };
 
-/** CL17: whether the transaction may have been executed, or still be. */
-export const isUndecided = (error: ClientError): boolean => error.type === "unfinished" && error.mayHappenUntil !== "never";
+/** CL17: whether the transaction may have been executed, or still be. The gateways trust their node, so its rejection decides. */
+export const isUndecided = (error: ClientError): boolean =>
+  error.type === "unfinished" && error.mayHappenUntil !== "never" && !error.isRejected;
 
 export async function outcomeOf(sending: Promise<Pick<Receipt, "height">>): Promise<Outcome> {
   try {

@@ -81,7 +81,7 @@ t.test("CL49: after any refusal there is no second envelope, and each front end 
   for (const code of ["feeTooLow", "nonceReplayed", "expired"]) {
     const { client, trader, sent } = behind(refusing(code));
     const error = await client.pay(PAYMENT).catch((each) => each);
-    t.match(error, { reason: code, mayHappenUntil: "never", mayBePublic: true, message: /may be public/, advice: /may be public/ });
+    t.match(error, { reason: code, isRejected: true, mayBePublic: true, message: /may be public/, advice: /may be public/ });
     t.type(libraryErrorOf(library, error), library.OperationRejected, "CCXT's bots do not repeat this class");
     const result = await trader.send(ORDER);
     t.match(result, { type: "failed", mayBePublic: true });

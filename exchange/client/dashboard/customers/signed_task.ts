@@ -33,7 +33,8 @@ export const plainDoneOf = <Result extends Done>(work: Promise<Result>, own: Wor
 
 function failureOf(error: unknown, own: Words, ifPublic: string): Done {
   if (!(error instanceof ClientError)) throw error;
-  if (error.mayHappenUntil !== "never") return { isDone: false, text: UNCONFIRMED };
+  if (error.mayHappenUntil !== "never")
+    return { isDone: false, text: error.isRejected ? `${wordsOf(error.reason, own)} ${UNCONFIRMED}` : UNCONFIRMED };
   // LG14: only the message about a wrong input is written for a person.
   if (error.reason === "badInput") return { isDone: false, text: error.message };
   const part = error.receipt?.results.includes("ok") ? "Only a part was done. " : "";

@@ -4,6 +4,7 @@
 import "../../../../client/floor_proof.ts";
 import "../../../client/link_events.ts";
 import "../../../../client/links/order_link.ts";
+import "../../../../client/modules/rejection.ts";
 
 import { findPeer } from "../../../../command/peers.ts";
 import type { Access, FrontEnd } from "../front_end.ts";
