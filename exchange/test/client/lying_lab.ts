@@ -11,6 +11,16 @@ import { FAST, openVenue } from "../integrations/ccxt/local_venue.ts";
 export const OPEN = { ...FAST, sealed: false };
 const TRADER = 1;
 
+/** Changes every object in a response that has `field`. */
+export function changing(field, change) {
+  function walk(json) {
+    if (typeof json !== "object" || json === null) return;
+    if (field in json) Object.assign(json, typeof change === "function" ? change(json) : change);
+    Object.values(json).forEach(walk);
+  }
+  return walk;
+}
+
 export async function openLab(t: Test, fixtureOptions = {}) {
   const venue = openVenue(t, { certifies: true, revision: LATEST_REVISION, version: marginApi.version, ...fixtureOptions });
   venue.fixture.must(["venue", listOp()]);

@@ -15,17 +15,7 @@ import { state as programsState } from "../../modules/programs/state/index.ts";
 import { state as rollupsState } from "../../modules/rollups/state/index.ts";
 import { encodeKeys, venueAnnouncementOf } from "../../types/venue/announcement.ts";
 import { venue as venueApi } from "../../types/venue/venue.ts";
-import { OPEN, openLab } from "./lying_lab.ts";
-
-/** Changes every object in a response that has `field`. */
-function changing(field, change) {
-  function walk(json) {
-    if (typeof json !== "object" || json === null) return;
-    if (field in json) Object.assign(json, typeof change === "function" ? change(json) : change);
-    Object.values(json).forEach(walk);
-  }
-  return walk;
-}
+import { changing, OPEN, openLab } from "./lying_lab.ts";
 
 const UNPROVEN = { reason: "unprovenTerms" };
 const LENDING = { state: lendingState, parameters: lent.PARAMETERS };

@@ -5,6 +5,7 @@ import type { AmountInput } from "../../../../client/modules/amounts.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ReadOptions } from "../../../../client/modules/interface.ts";
+import { plannedParametersOf } from "../../../../client/modules/planned_parameters.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
@@ -26,7 +27,7 @@ export interface NewChannel {
   readonly deposit: AmountInput | readonly AmountInput[];
   /** The addresses of watchtowers, which get each firm state. */
   readonly towers?: readonly string[] | undefined;
-  /** The challenge period. Default: the chain's minimum. */
+  /** The challenge period. Default: the chain's minimum, which a client that proves terms (CL60) takes only from the genesis. */
   readonly periodMs?: number | undefined;
 }
 
@@ -45,6 +46,9 @@ export async function openOnChain(client: Client, ports: ChannelPorts, request: 
   const expected = request.providerAccount === undefined ? undefined : idOf(request.providerAccount, "providerAccount");
   const raw = client.use(api).channels;
   const { opened = 0, periodMsMin = 0 } = orThrow(await raw.status({}), READ).value ?? {};
+  const planned = plannedParametersOf((await client.chain()).genesis, api);
+  if (request.periodMs === undefined && client.provesTerms && periodMsMin !== planned?.periodMsMin)
+    throw inputError(`The node names a least period of ${periodMsMin} ms, which nothing proves. Give \`periodMs\` or --period.`);
   const { periodMs = periodMsMin } = request;
   if (!Number.isSafeInteger(periodMs) || periodMs < periodMsMin)
     throw inputError(`The challenge period on this chain is a whole number of ms from ${periodMsMin}, not ${show(periodMs)}.`);

@@ -16,12 +16,13 @@ import { type DepositPage, deposits, type HistoryOptions, type WithdrawalPage, w
 import * as reads from "./reads.ts";
 import { type RepairOutcome, reimburse, reopen, type WithheldDeposit, withheld } from "./recovery.ts";
 import { quoteFee, resume, signVoid, stop } from "./safeguards.ts";
+import type { WalletChecks } from "./wallet.ts";
 import { type LogReport, type PostedSignature, report, sign, type WitnessOptions, type WitnessOutcome } from "./witness.ts";
 
 export interface CustodyClient {
   /** The contract, its chain, the fee and the witnesses. Proven, so that no node can send a deposit to another contract. A
-   *  `custodyWallet` that gets this very object asks the chain for a deficit before each deposit. */
-  terms(options?: ReadOptions): Promise<CustodyTerms>;
+   *  `custodyWallet` that gets this very object checks the account and the deficit before each deposit. */
+  terms(options?: ReadOptions): Promise<CustodyTerms & WalletChecks>;
   /** The terms, the log and the books at one height, as one node reports them. */
   status(options?: ReadOptions): Promise<reads.CustodyStatus>;
   /** Burns the amount, pays the fee beside it, and leaves a record for the witnesses to sign. */

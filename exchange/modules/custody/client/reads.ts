@@ -3,10 +3,12 @@
 import type { AmountView } from "../../../../client/modules/amounts.ts";
 import { inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { ReadOptions } from "../../../../client/modules/interface.ts";
+import { checkIsOpen } from "../../../../client/modules/open_accounts.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { type AccountId, type Height, ZERO_HASH } from "../../../../types/ids.ts";
-import type { CustodyLog, SignedRecord, WithdrawalRecord } from "../api.ts";
+import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
+import { type CustodyLog, custody, type SignedRecord, type WithdrawalRecord } from "../api.ts";
 import { boundsLosses, hasControls, hasJournal, hasVoids } from "../versions.ts";
 import { deficitOf, NO_CONTROLS, positivePartOf, smallerOf, uncoveredOf } from "../wire/books.ts";
 import type { LogHead } from "../wire/log.ts";
@@ -14,6 +16,7 @@ import { addressOf, decodeWitnesses, type EvmAddress, NOBODY, type Witness } fro
 import type { SignedWithdrawal } from "../wire/typed_data.ts";
 import { hasPosition } from "../wire/votes.ts";
 import { amountOf, type CustodyContext, type CustodyTerms, hashOf, required, stateOf, termsOf, UNREAD, versionOf } from "./context.ts";
+import type { WalletChecks } from "./wallet.ts";
 
 type Sum = "deposited" | "paid" | "supply" | "waiting" | "unpaid" | "deficit" | "liabilities" | "owed" | "covered" | "reserve" | "withheld";
 
@@ -113,10 +116,27 @@ export async function proveTerms(context: CustodyContext, options?: ReadOptions)
   return termsOf(context, { ...stored, ...controls, version }, required(decodeWitnesses(stored.witnesses)));
 }
 
-/** CU123: `askDeficit` is not enumerable, so the terms can still be cloned, compared and posted to a worker. */
-export async function walletTerms(context: CustodyContext, options?: ReadOptions): Promise<CustodyTerms> {
-  const askDeficit = async (signal?: AbortSignal): Promise<boolean> => (await status(context, { signal })).hasDeficit;
-  return Object.defineProperty(await proveTerms(context, options), "askDeficit", { value: askDeficit });
+/** The checks are not enumerable, so the terms can still be cloned, compared and posted to a worker. */
+export async function walletTerms(context: CustodyContext, options?: ReadOptions): Promise<CustodyTerms & WalletChecks> {
+  const terms = await proveTerms(context, options);
+  const checks: WalletChecks = {
+    askDeficit: (signal) => hasProvenDeficit(context, terms.asset, { signal }),
+    checkAccount: (account, { open, signal }) =>
+      checkIsOpen(context.client, { account: idOf(account, "account"), role: "account", assets: [terms.asset], open, signal }),
+  };
+  const hidden = { askDeficit: { value: checks.askDeficit }, checkAccount: { value: checks.checkAccount } };
+  return Object.defineProperties(terms, hidden) as CustodyTerms & WalletChecks;
+}
+
+/** CU123: `hasDeficit` of the status, from proofs. */
+async function hasProvenDeficit(context: CustodyContext, asset: number, options: ReadOptions): Promise<boolean> {
+  if (!boundsLosses(await versionOf(context, options))) return false;
+  const { value: deficit } = await proveDeficit(context, options);
+  if (deficit <= 0n) return false;
+  // Money that was transferred to the module's account covers too. The issuer's balance is the negative supply.
+  const { value: log, height } = await proveLog(context, options);
+  const issuer = await context.client.balance({ account: moduleAccountOf(custody.id), asset, ...options, minHeight: height });
+  return deficit > log.issued + issuer.units;
 }
 
 export async function proveLog({ raw }: CustodyContext, options?: ReadOptions): Promise<ProvenAt<CustodyLog>> {

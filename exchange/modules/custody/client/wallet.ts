@@ -22,14 +22,20 @@ import {
 import { EvmError, NEEDS_VERSION_2, REFUSALS } from "./evm_error.ts";
 import { switchWallet } from "./wallet_chains.ts";
 
+/** What a wallet asks the venue's chain before a deposit. Without them it knows no chain, and deposits unchecked. */
+export interface WalletChecks {
+  /** CU123: whether the chain has a deficit now. */
+  readonly askDeficit: (signal?: AbortSignal) => Promise<boolean>;
+  /** CL52: throws ClientError for another's account that is not open. */
+  readonly checkAccount: (account: string, deposit: Pick<WalletDeposit, "open" | "signal">) => Promise<void>;
+}
+
 /** What a wallet needs of `client.custody.terms()`. */
-interface WalletTerms extends ContractLocation {
+interface WalletTerms extends ContractLocation, Partial<WalletChecks> {
   /** Of the module. With it, the wallet refuses a deposit that the chain would not credit. */
   readonly version?: number | undefined;
   /** The token's symbol, for messages. */
   readonly symbol?: string | undefined;
-  /** CU123: asks the chain whether it has a deficit now. Without it, the wallet knows no chain, and deposits without that check. */
-  readonly askDeficit?: ((signal?: AbortSignal) => Promise<boolean>) | undefined;
 }
 
 /** A deposit into a Sealstone account. */
@@ -39,6 +45,8 @@ export interface WalletDeposit {
   readonly account: string;
   /** In the token's smallest units. */
   readonly amount: bigint;
+  /** Accepts another account than the client's although it is not open. The deposit opens it. */
+  readonly open?: boolean | undefined;
   /** Deposits although the chain has a deficit, or cannot be asked. The deposit may then be withheld. */
   readonly acceptDeficit?: boolean | undefined;
   /** Called before each prompt of the wallet, and again with the transaction's hash. */
@@ -58,7 +66,7 @@ export interface LoggedDeposit {
 /** A reorganisation may move a deposit that is only mined, so its `entry` is certain once it is finalized. */
 export type WalletDepositStage = { readonly stage: "pending" | "failed" } | ({ readonly stage: "mined" | "finalized" } & LoggedDeposit);
 
-/** Every method checks the chain id, and throws EvmError. */
+/** Every method checks the chain id, and throws EvmError. A deposit's check of its account throws ClientError. */
 export interface CustodyWallet {
   /** Asks the wallet to switch to the contract's chain, unless it is there. It offers to add a rollup that the wallet lacks. */
   switchChain(): Promise<void>;
@@ -102,10 +110,11 @@ export function custodyWallet(provider: EvmProvider, location: WalletTerms): Cus
     return { ...summary, decimals: await decimalsOf(provider, summary.token) };
   }
 
-  async function deposit({ amount, acceptDeficit, onStage, signal, ...given }: WalletDeposit): ReturnType<CustodyWallet["deposit"]> {
+  async function deposit({ amount, open, acceptDeficit, onStage, signal, ...given }: WalletDeposit): ReturnType<CustodyWallet["deposit"]> {
     const [from, account] = [addressOf(given.from, "The sender"), bytes32Of(given.account, "The account")];
     if (KEYLESS.test(account)) throw new EvmError("badInput", REFUSALS.BadAccount);
     if (typeof amount !== "bigint") throw new EvmError("badInput", "The amount must be a bigint of the token's smallest units.");
+    await location.checkAccount?.(account, { open, signal });
     const { token, decimals, depositMin, isPaused, phase, version } = await terms();
     if (version > (location.version ?? version)) throw new EvmError("badInput", `Nothing was sent. ${NEEDS_VERSION_2}`);
     if (!isOperating({ phase })) throw new EvmError("paused", REFUSALS.IsClosed);

@@ -26,10 +26,11 @@ const WAIT = { everyMs: 1_000, msMax: 2 * 3_600_000 } as const;
 
 export const CUSTOMER_COMMANDS: CommandTable = {
   "custody deposit": command({
-    about: "deposit the token from an EVM wallet into an account, which is opened if it is new, and set a missing exit address",
+    about: "deposit the token from an EVM wallet into an account, and set a missing exit address; your own account is opened if it is new",
     input: {
       "<amount>": "in whole units, such as 12.50",
       "--to <account>": { about: "64 hex digits, or on a testnet an index; default: yours", parse: resolveAccount },
+      "--open": "open the account of --to if it is new",
       "--wait": "wait until it is credited, and not only until it is mined; a new account needs that to get its exit address",
       "--accept-deficit": "deposit although the venue has a deficit, as for covering it; the deposit may then be withheld",
       ...EVM_KEY,
@@ -50,7 +51,8 @@ export const CUSTOMER_COMMANDS: CommandTable = {
           throw usageFailure(`the token has ${decimals} decimals, and ${terms.symbol} has ${terms.decimals}`);
         const onStage = (stage: string, hash: string | undefined): void => void (hash && warn(`Sent ${hash} (${stage}).`));
         const amount = unitsOf(input.amount, decimals);
-        const mined = await wallet.deposit({ from: signer.address, account, amount, acceptDeficit: input.acceptDeficit, onStage });
+        const { open, acceptDeficit } = input;
+        const mined = await wallet.deposit({ from: signer.address, account, amount, open, acceptDeficit, onStage });
         let { entry } = mined;
         let withheld: AmountView | undefined;
         if (input.wait === true)

@@ -4,6 +4,7 @@
 import type { ClientExtension } from "../../../../client/modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
+import { checkIsOpen, type OpenOption } from "../../../../client/modules/open_accounts.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { setOrderLimit } from "../../../client/market_operations.ts";
 import { SEND_KEYS, wholeNumberOf } from "../../../client/markets/context.ts";
@@ -15,7 +16,7 @@ import * as views from "./views.ts";
 
 /** What is left out stays as it is. A client that proves terms (CL60) gives a subaccount's first `loss` and `monitor` together. Amounts are
  *  such as "500 USD". */
-export interface GuardLimits extends OfGuarded, OperationOptions {
+export interface GuardLimits extends OfGuarded, OperationOptions, OpenOption {
   /** What a subaccount may lose against the reference in about ten minutes. "0" is the default: a tenth of its worth. */
   readonly loss?: string | undefined;
   /** The greatest value of one order; "0": no limit. */
@@ -24,7 +25,7 @@ export interface GuardLimits extends OfGuarded, OperationOptions {
   readonly monitor?: string | null | undefined;
 }
 
-export interface ProtectionTerms extends OperationOptions {
+export interface ProtectionTerms extends OperationOptions, OpenOption {
   readonly secondKey: string;
   readonly safeAccount: string;
   /** Up to 8, such as ["5000 USD", "2 ETH"]. No other asset can be withdrawn. */
@@ -103,8 +104,8 @@ export const guards: ClientExtension<"guards", GuardsClient> = {
 const GUARDED_KEYS = ["owner", "subaccount", ...SEND_KEYS];
 
 async function setLimits(context: GuardsContext, limits: GuardLimits): Promise<GuardReceipt> {
-  checkKeys(limits, ["loss", "order", "monitor", ...GUARDED_KEYS], 'setLimits({ loss: "500 USD" })');
-  const { loss, order, monitor: named, owner, subaccount, ...how } = limits;
+  checkKeys(limits, ["loss", "order", "monitor", "open", ...GUARDED_KEYS], 'setLimits({ loss: "500 USD" })');
+  const { loss, order, monitor: named, open, owner, subaccount, ...how } = limits;
   const isOwnPart = loss !== undefined || named !== undefined;
   if (!isOwnPart && order === undefined) throw inputError("Give a limit on a loss or on an order, or a monitor.");
   if (order !== undefined && context.ownerOf(owner) !== context.account)
@@ -115,6 +116,8 @@ async function setLimits(context: GuardsContext, limits: GuardLimits): Promise<G
   const lossUnits = loss === undefined ? undefined : await context.units(loss, "loss limit");
   const units = order === undefined ? undefined : await context.units(order, "order limit");
   const monitor = named === null ? views.NOBODY : named === undefined ? undefined : idOf(named, "monitor");
+  if (monitor !== undefined && named !== null)
+    await checkIsOpen(context.client, { account: monitor, role: "monitor", open, signal: how.signal });
   const operationsOf = ({ id, ...now }: Guarded) => [
     ...(isOwnPart
       ? [context.module.operations.setLimits({ ...id, lossUnits: lossUnits ?? now.lossUnits, monitor: monitor ?? now.monitor })]
@@ -174,13 +177,20 @@ function protectionClientOf(
       return context.lookUp((catalog) => views.protectionViewOf(catalog, value));
     },
     async protect(terms) {
-      checkKeys(terms, ["secondKey", "safeAccount", "daily", ...SEND_KEYS], 'protect({ secondKey, safeAccount, daily: ["5000 USD"] })');
-      const { secondKey: second, safeAccount: safe, daily, ...how } = terms;
+      checkKeys(
+        terms,
+        ["secondKey", "safeAccount", "daily", "open", ...SEND_KEYS],
+        'protect({ secondKey, safeAccount, daily: ["5000 USD"] })',
+      );
+      const { secondKey: second, safeAccount: safe, daily, open, ...how } = terms;
       const [secondKey, safeAccount] = [idOf(second, "secondKey"), idOf(safe, "safeAccount")];
       if (!Array.isArray(daily) || daily.length > DAILY_LIMITS_MAX)
         throw inputError(`\`daily\` must be a list of at most ${DAILY_LIMITS_MAX} amounts, such as ["5000 USD"].`);
       const limits = await Promise.all(daily.map((text) => context.money(text, "daily limit")));
       if (new Set(limits.map(({ asset }) => asset)).size < limits.length) throw inputError("Give one daily limit for each asset.");
+      const named = { assets: limits.map(({ asset }) => asset), open, signal: how.signal };
+      await checkIsOpen(context.client, { account: secondKey, role: "second key", ...named });
+      await checkIsOpen(context.client, { account: safeAccount, role: "safe account", ...named });
       return context.send([operations.protect({ secondKey, safeAccount, daily: encodeDailyLimits(limits) })], how);
     },
     unprotect: async (how = {}) =>

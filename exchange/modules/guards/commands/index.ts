@@ -23,6 +23,8 @@ const FUNDS = {
   "<asset>": "a symbol such as USD",
 } as const;
 
+const OPEN = { "--open": "accept an id that has no open account yet" } as const;
+
 const NAMED_MAX = 32;
 
 const onSubaccounts =
@@ -76,12 +78,13 @@ export const commands: ModuleCommands = {
         "--loss <amount>": 'what it may lose in about ten minutes, such as 500 or "500 USD"; 0: a tenth of its worth',
         "--order <amount>": "the greatest value of one order; 0: no limit",
         "--monitor <account>": "an account that may pause it and do nothing else, or none",
+        ...OPEN,
         ...SUBACCOUNT,
       },
       examples: ["guard set --loss 500 --order 20000 --from 1", "guard set --monitor ACCOUNT --subaccount 1 --from 1"],
-      async run(client, { owner, subaccount, loss, order, monitor: named, node }) {
+      async run(client, { owner, subaccount, loss, order, monitor: named, open, node }) {
         const monitor = named === "none" ? null : named && (await resolveAccount(named, { name: "--monitor", node }));
-        return client.setLimits({ owner, subaccount, loss, order, monitor, prove: false });
+        return client.setLimits({ owner, subaccount, loss, order, monitor, open, prove: false });
       },
       text: onSubaccounts("set the limits of"),
       json: ["subaccounts"],
@@ -100,10 +103,14 @@ export const commands: ModuleCommands = {
         "<limits...>": "amounts with their symbols, such as 5000 USD 2 ETH; no other asset can be withdrawn",
         "--second-key <account>": { ...required(`the account that can lift a limit and resume; ${ACCOUNT}`), parse: resolveAccount },
         "--safe-account <account>": { ...required("the account to which the second key can withdraw"), parse: resolveAccount },
+        ...OPEN,
       },
       examples: ["guard protect 5000 USD 2 ETH --second-key 2 --safe-account 3 --from 1"],
-      run: async (client, { secondKey, safeAccount, limits }) =>
-        withChange(client, await client.protect({ secondKey, safeAccount, daily: limits.join(" ").split(/\s+(?=[\d.])/), prove: false })),
+      run: async (client, { secondKey, safeAccount, limits, open }) =>
+        withChange(
+          client,
+          await client.protect({ secondKey, safeAccount, daily: limits.join(" ").split(/\s+(?=[\d.])/), open, prove: false }),
+        ),
       text: describeChange,
     }),
     "guard unprotect": send({

@@ -60,7 +60,7 @@ t.test("X68, X69: a bot of --runaway is paused, and an owner and its second key 
   );
 
   // The safe account is not open, as after an eviction.
-  await sealstone(`guard protect 100 USD --second-key 2 --safe-account ${"5a".repeat(32)} --from 1`);
+  await sealstone(`guard protect 100 USD --second-key 2 --safe-account ${"5a".repeat(32)} --open --from 1`);
   await t.test("the dashboard", { skip: OWN_RUNTIME === "deno" || hasNoBrowser }, async (t) => checkPage(t, await net.openDashboard()));
   await t.rejects(owner.guards.resume(FAST), { reason: "notSecondKey" });
   t.match(await sealstone("guard resume 1 --from 2"), /resumed subaccount 1\n$/);

@@ -7,13 +7,14 @@ import { describeUnits } from "../../../../client/modules/assets.ts";
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { OperationOptions, ReadOptions, Receipt } from "../../../../client/modules/interface.ts";
+import { checkIsOpen, type OpenOption } from "../../../../client/modules/open_accounts.ts";
+import { plannedParametersOf } from "../../../../client/modules/planned_parameters.ts";
 import { chainOf } from "../../../../client/modules/reads.ts";
 import { idOf, type Session } from "../../../../client/modules/session.ts";
-import type { Genesis } from "../../../../types/genesis.ts";
 import { program } from "../../programs/client/index.ts";
 import { rollups as api } from "../api.ts";
 import { ROLLUP_DEFAULTS, ROLLUP_LISTED_MAX } from "../wire/terms.ts";
-import { Connection, INBOX_FUEL, type Rollup, type RollupConnectOptions } from "./connection.ts";
+import { Connection, INBOX_FUEL, proveTerms, type Rollup, type RollupConnectOptions } from "./connection.ts";
 import { amountOf, describe, fuelOf, inputOf, numberOf, READ_ROLLUP, type RollupArguments } from "./input.ts";
 import { detailsOf, type RollupDetails, type RollupSummary, summaryOf } from "./views.ts";
 
@@ -23,7 +24,7 @@ export type { RollupClaimView } from "./views.ts";
 export type { Rollup, RollupArguments, RollupConnectOptions, RollupDetails, RollupSummary };
 
 /** The terms of a rollup. None can be changed later. */
-export interface NewRollup {
+export interface NewRollup extends OpenOption {
   /** WebAssembly, which is uploaded unless the chain has it, or the hash of code that it has. */
   readonly code: Uint8Array | string;
   /** The account that may post calls. Default: the client's. */
@@ -47,7 +48,7 @@ export interface RollupClient {
   create(terms: NewRollup, options?: OperationOptions): Promise<Receipt & { readonly rollup: number }>;
   /** Makes no request. */
   connect(rollup: number, options?: RollupConnectOptions): Rollup;
-  /** As one node reports it. Undefined if there is no such rollup. */
+  /** A client that proves terms (CL60) proves those of the rollup. The rest is one node's word. Undefined if there is no such rollup. */
   show(rollup: number, options?: ReadOptions): Promise<RollupDetails | undefined>;
   /** As one node reports them. */
   list(options?: ReadOptions): Promise<readonly RollupSummary[]>;
@@ -63,7 +64,9 @@ export const rollup: ClientExtension<"rollup", RollupClient> = {
       connect: (number, options = {}) => new Connection({ client, session }, numberOf(number), options),
       async show(number, options) {
         const { value } = orThrow(await raw.stateOf({ rollup: numberOf(number) }, options), READ_ROLLUP);
-        return value && detailsOf(client, value);
+        if (value === undefined) return undefined;
+        const { code, sequencer, bond, periodMs, forceMs, fuelPerSecond } = client.provesTerms ? await proveTerms(client, number) : value;
+        return detailsOf(client, { ...value, rollup: number, code, sequencer, bond, periodMs, forceMs, fuelPerSecond });
       },
       async list(options) {
         const found: RollupSummary[] = [];
@@ -78,13 +81,7 @@ export const rollup: ClientExtension<"rollup", RollupClient> = {
   },
 };
 
-const TERMS = ["code", "sequencer", "bond", "periodMs", "forceMs", "fuelPerSecond", "args", "fuel"] satisfies (keyof NewRollup)[];
-
-/** CL60: of a module's parameters, only those in the genesis are proven. */
-function plannedBondOf({ plan }: Pick<Genesis, "plan">): bigint | undefined {
-  const bytes = plan?.modules.find(({ id }) => id === api.id)?.parameters;
-  return bytes?.length === api.parameters.bytes ? api.parameters.decode(bytes, 0)?.bondMin : undefined;
-}
+const TERMS = ["code", "sequencer", "bond", "periodMs", "forceMs", "fuelPerSecond", "args", "fuel", "open"] satisfies (keyof NewRollup)[];
 
 async function create(
   { client, session }: { readonly client: Client; readonly session: Session },
@@ -95,10 +92,11 @@ async function create(
   const raw = client.use(api).rollups;
   const { periodMs = ROLLUP_DEFAULTS.periodMs, forceMs = ROLLUP_DEFAULTS.forceMs, fuelPerSecond = ROLLUP_DEFAULTS.fuelPerSecond } = given;
   const sequencer = idOf(given.sequencer ?? client.account ?? "", "sequencer");
+  await checkIsOpen(client, { account: sequencer, role: "sequencer", open: given.open, signal: options.signal });
   const { bondMin = 0n, periodMsMin = 0 } = orThrow(await raw.status({}), READ_ROLLUP).value ?? {};
   const { genesis } = await chainOf(session);
   const { feeAsset } = genesis.parameters;
-  if (given.bond === undefined && client.provesTerms && bondMin !== plannedBondOf(genesis))
+  if (given.bond === undefined && client.provesTerms && bondMin !== plannedParametersOf(genesis, api)?.bondMin)
     throw inputError(
       `The node names a least bond of ${describeUnits(bondMin, await client.asset())}, which nothing proves. Give the bond.`,
     );

@@ -1,4 +1,4 @@
-/** A rollup's state in decimals and symbols. It is one node's word. */
+/** A rollup's state in decimals and symbols. */
 
 import { describeUnits } from "../../../../client/modules/assets.ts";
 import type { Client } from "../../../../client/modules/client.ts";

@@ -32,6 +32,7 @@ import {
 type Words = readonly string[];
 interface CreateChoice extends Omit<CallChoice, "sequencer"> {
   readonly sequencerAccount?: string;
+  readonly open?: boolean;
   readonly bond?: string;
   readonly period?: string;
   readonly forceAfter?: string;
@@ -45,6 +46,7 @@ export function addUserCommands(group: Command): void {
   withKey(withArguments(group.command("create").argument("<code>", "a file of WebAssembly, or the hash of code that the chain has")))
     .description("create a rollup that runs this program; the arguments are those of its init")
     .option("--sequencer-account <account>", "who may post calls (default: you)")
+    .option("--open", "accept a sequencer that has no open account yet")
     .option("--bond <amount>", "what a claim locks, in the fee asset (default: the chain's minimum)")
     .option("--period <time>", "how long a claim can be disputed (default: 1h)")
     .option("--force-after <time>", "from then on anybody may post an entry that waits in the inbox (default: 10m)")
@@ -52,7 +54,7 @@ export function addUserCommands(group: Command): void {
     .option(...inboxFuel)
     .action(create);
   withTrustOptions(group.command("show").argument("[rollup]", "its number"))
-    .description("show a rollup with its escrow and claims, or list all, as the node reports them")
+    .description("show a rollup with its escrow and claims, or list all; with --chain the terms of one rollup are proven")
     .action((text: string | undefined, choice: Choice) => orFail(text === undefined ? list(choice) : show(rollupOf(text), choice)));
   withKey(withArguments(withRollup(group.command("deposit")).argument("<amount>", "such as 10 USD; without a symbol, of the fee asset")))
     .description("pay into a rollup through its inbox; if the program refuses, `rollup exit` gets it back")
@@ -90,7 +92,7 @@ async function create(source: string, words: Words, choice: CreateChoice): Promi
   const tried = code.methods.includes("init") ? runFirst(code, { method: "init", input: args, fuel }) : undefined;
   if (tried?.outcome === "failed") throw usageFailure(printable(`the program's init fails in a rollup: ${tried.message}`));
   const sequencer = given === undefined ? undefined : await resolveAccount(given, { name: "--sequencer-account", node });
-  const terms = { code: hash ?? bytes, sequencer, bond, periodMs, forceMs, fuelPerSecond, fuel, args };
+  const terms = { code: hash ?? bytes, sequencer, bond, periodMs, forceMs, fuelPerSecond, fuel, args, open: choice.open };
   const { rollup: number, height } = await explained(client.rollup.create(terms));
   const text = `Block ${height}: created rollup ${number}. Next: sealstone rollup sequence ${number}${file?.note ?? ""}`;
   printResult({ rollup: number, height }, { json: choice.json, text, pipe: "text" });

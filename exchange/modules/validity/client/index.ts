@@ -9,6 +9,7 @@ import "../../../../client/codecs.ts";
 import type { ClientExtension } from "../../../../client/modules/client.ts";
 import { checkKeys, inputError, show } from "../../../../client/modules/errors.ts";
 import type { ReadOptions, Receipt } from "../../../../client/modules/interface.ts";
+import { checkIsOpen } from "../../../../client/modules/open_accounts.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { type Governed, govern } from "../../venue/client/govern.ts";
@@ -81,6 +82,8 @@ export interface PrivateClient {
   create(terms: {
     readonly asset: string | number;
     readonly operator?: string | undefined;
+    /** Accepts an operator that has no open account yet. */
+    readonly open?: boolean | undefined;
     readonly shape?: ShapeName | undefined;
   }): Promise<Governed>;
   /** For the venue: ends a rollup's deposits and payments for good. Its owners withdraw or exit; in version 1 they can only exit. */
@@ -168,12 +171,14 @@ function createSender(context: Context) {
 }
 
 async function create(context: Context, terms: Parameters<PrivateClient["create"]>[0]): Promise<Governed> {
-  checkKeys(terms, ["asset", "operator", "shape"], 'create({ asset: "USD" })');
+  checkKeys(terms, ["asset", "operator", "open", "shape"], 'create({ asset: "USD" })');
   const { shape = "full", operator = signerOf(context).id } = terms;
   if (!SHAPE_NAMES.includes(shape)) throw inputError(`The shape is "full" or "small", not ${show(shape)}.`);
   const { asset } = await context.client.asset(terms.asset);
+  const account = idOf(operator, "operator");
+  await checkIsOpen(context.client, { account, role: "operator", assets: [asset], open: terms.open });
   const raw = rawOf(context, { version: await versionOf(context, {}) });
-  return govern(context.client, raw.operations.create({ asset, operator: idOf(operator, "operator"), shape }), {});
+  return govern(context.client, raw.operations.create({ asset, operator: account, shape }), {});
 }
 
 async function admit(context: Context, request: Parameters<PrivateClient["admit"]>[0]): Promise<Receipt> {

@@ -19,13 +19,16 @@ export function addRollups(parent: Command): void {
   withSigner(parent.command("create").description("for the venue: admit a rollup"))
     .argument("<asset>", "a symbol such as USD")
     .option("--operator <account>", "who runs it, and sees all its payments; default: you")
+    .option("--open", "accept an operator that has no open account yet")
     .addOption(new Option("--shape <name>", SHAPE_ABOUT).choices(SHAPE_NAMES).default("full"))
-    .action(async (asset: string, options: Options & { readonly operator?: string; readonly shape: ShapeName }) => {
-      const { node, shape } = options;
-      const operator = options.operator === undefined ? undefined : await resolveAccount(options.operator, { name: "--operator", node });
-      const governed = await sent((await signerOf(options)).create({ asset, operator, shape }));
-      reportGoverned(options, governed, ["created", "the creation of"], `a private rollup of ${asset}`);
-    });
+    .action(
+      async (asset: string, options: Options & { readonly operator?: string; readonly open?: boolean; readonly shape: ShapeName }) => {
+        const { node, open, shape } = options;
+        const operator = options.operator === undefined ? undefined : await resolveAccount(options.operator, { name: "--operator", node });
+        const governed = await sent((await signerOf(options)).create({ asset, operator, open, shape }));
+        reportGoverned(options, governed, ["created", "the creation of"], `a private rollup of ${asset}`);
+      },
+    );
   addSigned(parent, "retire", "for the venue: end a rollup's deposits and payments for good; its owners withdraw or exit")
     .argument(...ASSET)
     .action(async (asset: string | undefined, options: Options) => {

@@ -7,6 +7,7 @@ import { asInput } from "../../../../client/modules/assets.ts";
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ModuleOperation, OperationOptions, ReadOptions, Receipt } from "../../../../client/modules/interface.ts";
+import { checkIsOpen, type OpenOption } from "../../../../client/modules/open_accounts.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { MarketState } from "../../../../types/markets/terms.ts";
@@ -86,7 +87,7 @@ export interface VenueClient {
   ): Promise<AnnounceResult>;
   /** When it runs, all other announcements end. */
   announceSigners(
-    signers: { readonly keys: readonly string[]; readonly threshold: number; readonly guardian: string },
+    signers: { readonly keys: readonly string[]; readonly threshold: number; readonly guardian: string } & OpenOption,
     options?: OperationOptions,
   ): Promise<AnnounceResult>;
   /** All later fees go to this account, which must have opened its spot subaccount 0. */
@@ -121,7 +122,8 @@ export const venue: ClientExtension<"venue", VenueClient> = {
       announceMarket: async (market, options) => announce(client, await listingIn(client, market), options),
       announceAsset: async (asset, options) => announce(client, [await admissionOf(client, asset)], options),
       announceState: async (change, options) => announce(client, [await stateChangeOf(client, change)], options),
-      announceSigners: async (signers, options) => announce(client, [operations.setSigners(signersOf(signers))], options),
+      announceSigners: async (signers, options) =>
+        announce(client, [operations.setSigners(await signersOf(client, signers, options?.signal))], options),
       announceFeeAccount: async (account, options) => announce(client, [await feeAccountChangeOf(client, account)], options),
       announceIssuer: async (change, options) => announce(client, [await issuerChangeOf(client, change)], options),
       entrust: async (asset, options) => client.send([await entrustingOf(client, asset)], options),
@@ -220,7 +222,8 @@ async function marketOf(client: Client, name: MarketName): Promise<number> {
 }
 
 /** A mistake would otherwise show only when the announcement is due. */
-function signersOf({ keys, threshold, guardian }: Parameters<VenueClient["announceSigners"]>[0]) {
+async function signersOf(client: Client, named: Parameters<VenueClient["announceSigners"]>[0], signal: AbortSignal | undefined) {
+  const { keys, threshold, guardian, open } = named;
   const [guardianId, ...ids] = [guardian, ...(Array.isArray(keys) ? keys : [])].map((given) => {
     const id = typeof given === "string" ? parseId<AccountId>(given) : undefined;
     if (id === undefined) throw inputError(`An account is 64 hex digits, not ${show(given)}.`);
@@ -228,6 +231,8 @@ function signersOf({ keys, threshold, guardian }: Parameters<VenueClient["announ
   });
   const signers = { keys: encodeKeys(ids), threshold, guardian: guardianId as AccountId };
   if (ids.length > VENUE_KEYS_MAX || !areSigners(signers)) throw inputError(api.errors.badSigners.advice);
+  for (const account of ids) await checkIsOpen(client, { account, role: "key", open, signal });
+  await checkIsOpen(client, { account: signers.guardian, role: "guardian", open, signal });
   return signers;
 }
 

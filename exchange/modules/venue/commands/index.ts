@@ -128,9 +128,10 @@ export const commands: ModuleCommands = {
         ...SIGNED,
         "--threshold <count>": { ...required("how many of them must approve an operation"), parse: integer(1, VENUE_KEYS_MAX) },
         "--guardian <account>": required("the guardian's account"),
+        "--open": "accept an id that has no open account yet",
       },
       examples: ["venue announce signers KEY1 KEY2 KEY3 --threshold 2 --guardian ACCOUNT --seed-file key1.seed"],
-      run: (client, { keys, threshold, guardian }) => client.announceSigners({ keys, threshold, guardian }, NO_PROOF),
+      run: (client, { keys, threshold, guardian, open }) => client.announceSigners({ keys, threshold, guardian, open }, NO_PROOF),
     }),
     "venue announce fee-account": announce({
       about: "another account for all later fees",

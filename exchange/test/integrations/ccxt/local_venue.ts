@@ -132,7 +132,7 @@ export function openVenue(t: Test, { revision = 0, version = 1, limits = {}, lat
     transaction: (hash) => statuses.get(hash) ?? plain.transaction(hash),
     blockAt: () => undefined,
     certified,
-    account: (query) => accountResponseOf(query, { ledger, certified: undefined, waitingNonces: [] }),
+    account: (query) => accountResponseOf(query, { ledger, certified: certified(), waitingNonces: [] }),
     assets: (page) => ledger.query("assets", page),
     describeCode: (code) => ledger.describeCode(code),
     get replica() {

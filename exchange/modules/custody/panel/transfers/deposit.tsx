@@ -18,7 +18,7 @@ import { AmountField } from "./amount_field.tsx";
 import { moneyOf, shortAddress, type TransfersContext, unitsOf } from "./context.ts";
 import type { Payer } from "./evm_side.ts";
 import { depositStages, Stages } from "./stages.tsx";
-import type { Transfers, TransfersTask } from "./tasks.ts";
+import type { Deficit } from "./tasks.ts";
 
 export function Deposit({ context, onPayer }: { readonly context: TransfersContext; readonly onPayer: (payer: Payer) => void }) {
   const { session, login, terms, asset, payer, times } = context;
@@ -70,10 +70,9 @@ function DepositForm({ context, payer }: { readonly context: TransfersContext; r
   const { run, isBusy, outcome } = useAction({ expires: true });
   const { wallet, address } = payer;
 
-  /** CU123: the page's own copy of the transfers may be old. */
+  /** CU123: the page's own copy of the transfers is unproven, and may be old. */
   async function askDeficit(): Promise<boolean> {
-    const task: TransfersTask = { type: "transfers", account: login.account };
-    const now = await runTask<Transfers>(node, task);
+    const now = await runTask<Deficit>(node, { type: "deficit" });
     if (!now.ok) throw new TypeError(now.reason);
     return now.hasDeficit;
   }

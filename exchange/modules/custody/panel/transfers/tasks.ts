@@ -30,6 +30,12 @@ export interface Transfers extends Pick<CustodyStatus, "version" | "token" | "ca
   readonly withdrawals: readonly WithdrawalView[];
 }
 
+/** Proven. */
+export interface Deficit {
+  readonly ok: true;
+  readonly hasDeficit: boolean;
+}
+
 export interface WithdrawalTask {
   readonly type: "withdrawToEvm";
   readonly seed: string;
@@ -70,6 +76,10 @@ const custodyOf = (node: Node, seed: string) => clientOf(node, { type: "seed", s
 
 export const tasks: Tasks = {
   transfers: (task: TransfersTask, node) => read(task, node),
+  deficit: async (_: object, node): Promise<Deficit> => {
+    const { askDeficit } = await readerOf(node).use(custody).custody.terms();
+    return { ok: true, hasDeficit: await askDeficit() };
+  },
   withdrawToEvm: (task: WithdrawalTask, node) => plainDoneOf(withdraw(task, node)),
   cancelWithdrawal: (task: CancelTask, node) => plainDoneOf(cancel(task, node)),
   exit: async ({ account }: ExitTask, node): Promise<Exit> => ({
