@@ -1,14 +1,12 @@
 /** The modules that a new chain may have. */
 
-import { modulesFor } from "../modules/named.ts";
-import { withApplication } from "../node/modules/application_file.ts";
+import { modulesWithApplication } from "../modules/named.ts";
 import { REVISION_MODULES } from "../types/modules/revision.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 
 /** A file that gives parameters to the module `revision` gives them to the chosen one. `names` are all that
- *  the chain names, if they are known. An application is checked against every module. */
+ *  the chain names, if they are known. */
 export async function foundingModulesOf(revision: number | undefined, applicationFile: string | undefined, names?: readonly unknown[]) {
   const later: readonly unknown[] = REVISION_MODULES.slice(revision || LATEST_REVISION);
-  const modules = await modulesFor(applicationFile === undefined ? names : undefined);
-  return (await withApplication(modules, applicationFile)).filter(({ api }) => !later.includes(api));
+  return (await modulesWithApplication(applicationFile, names)).filter(({ api }) => !later.includes(api));
 }

@@ -10,7 +10,8 @@ import { revisionChoiceOf } from "../command/revision_option.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
-import { hasDefaultMarkets } from "../node/config/default_markets.ts";
+import { namesOfEntries } from "../modules/named.ts";
+import { hasDefaultMarkets, hasMarketsUnasked } from "../node/config/default_markets.ts";
 import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
 import {
   type GenesisTemplate,
@@ -97,7 +98,7 @@ export async function initNetwork(directory: string, options: InitOptions, found
   const roundTripMs = roundTripMsOf(options.roundTrip);
   const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
   const file = options.template === undefined ? undefined : await readTemplateFile(options.template, warn);
-  const modules = await foundingModulesOf(chosen.revision, applicationFile, moduleNamesOf(file?.json));
+  const modules = await foundingModulesOf(chosen.revision, applicationFile, moduleNamesOf(file?.json ?? {}, options, chosen.revision));
   const known = { modules, revision: chosen.revision };
   const hosts = options.hosts?.split(",").filter((host) => !isLoopback(host.trim()));
   const founded = options.venue === undefined ? undefined : await foundVenue?.(options.venue, { ...known, hosts });
@@ -227,10 +228,11 @@ async function templateOf(file: TemplateFile | undefined, issuer: AccountId, kno
   return (await templateSchemaFor(defaults, known.modules)).parse(defaults);
 }
 
-/** Undefined unless the template's `modules` are all that it may have of the exchange. A template without assets may get markets. */
-function moduleNamesOf(json: unknown): readonly unknown[] | undefined {
-  if (!isRecord(json) || json.assets === undefined || (json.markets ?? json.listings ?? json.plan) !== undefined) return undefined;
-  return [json.modules ?? []].flat().map((entry) => Object(entry).name);
+/** Undefined unless the template's `modules` and the application's needs are all that the chain may have of the exchange. */
+function moduleNamesOf(json: unknown, { application, venue }: InitOptions, revision: number | undefined): readonly unknown[] | undefined {
+  if (!isRecord(json) || (venue ?? json.markets ?? json.listings ?? json.plan) !== undefined) return undefined;
+  const hasMarkets = json.assets === undefined && hasMarketsUnasked({ application, revision });
+  return hasMarkets ? undefined : namesOfEntries(json.modules);
 }
 
 /** Gives a template without assets a fee asset, and markets unless it is for an application. Markets begin in their latest version.

@@ -9,16 +9,25 @@ import { type NodeChoice, nodeOption } from "../command/sdk/node_option.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { fromOption, readSigner } from "../command/sdk/testnet_account.ts";
 import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
-import { modulesFor } from "../modules/named.ts";
+import { modulesWithApplication } from "../modules/named.ts";
 import { type PlannableModule, plannableOf } from "../node/config/named_modules.ts";
-import { withApplication } from "../node/modules/application_file.ts";
 import { planOperations, type SignedPlan } from "../types/modules/upgrade_plan.ts";
 import type { ModulesResponse } from "../types/rpc/module_routes.ts";
 import { isQuorum } from "../types/votes/validator_set.ts";
 import { fetchModules } from "./module.ts";
 import { checkPlan, fetchPlanNames } from "./upgrade_check.ts";
 import { adviceOf, draftPlan, heightOf } from "./upgrade_draft.ts";
-import { describeFile, isSamePlan, type PlanFile, planFileText, readPlanFile, requireTrueNames, writeNewFile } from "./upgrade_files.ts";
+import {
+  describeFile,
+  isSamePlan,
+  namesIn,
+  type PlanFile,
+  planFileOf,
+  planFileText,
+  readPlanSource,
+  requireTrueNames,
+  writeNewFile,
+} from "./upgrade_files.ts";
 import { planLatest } from "./upgrade_latest.ts";
 import { leftBehindOf, raisesOf, replacementText } from "./upgrade_raises.ts";
 import { fetchReplacedTables, replacedTablesText, requireSafeReplacements } from "./upgrade_replacements.ts";
@@ -82,7 +91,9 @@ export function addUpgrade(program: Command, ending: Ending, planVenue: PlanVenu
     )
     .option("--force", "sign a plan that the present state would drop, because the state will change before its height")
     .option(...APPLICATION)
-    .action(async (path: string, options: SignOptions & PlanOptions) => signPlan(path, options, await plannableModules(options)));
+    .action(async (path: string, options: SignOptions & PlanOptions) =>
+      signPlan(path, options, (names) => plannableModules(options, names)),
+    );
   upgrade
     .command("submit")
     .description("submit a plan with the signatures of a quorum, and wait until the chain has accepted it")
@@ -166,8 +177,8 @@ async function show(files: readonly string[], options: NodeChoice & PlanOptions)
 async function submit(files: readonly string[], options: SubmitOptions): Promise<number> {
   const account = await readSigner(options);
   const list = await fetchModules(options);
-  const { signed, report } = await readProposal(files, list, options);
-  requireSafeReplacements(signed.plan.modules, await plannableModules(options), list);
+  const { signed, report, modules } = await readProposal(files, list, options);
+  requireSafeReplacements(signed.plan.modules, modules, list);
   const { signedWeight, neededWeight } = report.signatures;
   const count = report.result === "planQuorum" ? ` They have the weight ${signedWeight} of ${neededWeight} that is needed.` : "";
   if (report.result !== "ok") throw usageFailure(printable(`not submitted: ${report.result}: ${report.advice}${count}`));
@@ -203,14 +214,15 @@ async function whyRefused(
 
 /** The one plan that all files are about, with the signatures of current validators, and what the node would say to it. */
 async function readProposal(paths: readonly string[], list: ModulesResponse, options: NodeChoice & PlanOptions) {
-  const modules = await plannableModules(options);
+  const sources = [];
+  for (const path of paths) sources.push(await readPlanSource(path));
+  const modules = await plannableModules(options, namesIn(sources));
   // Signatures carry their plan's bytes, so they are submitted also through a node that cannot list its names.
   const names = await fetchPlanNames(options, list).catch((error: unknown) => {
     if (!(error instanceof CommandFailure)) throw error;
     return undefined;
   });
-  const files: PlanFile[] = [];
-  for (const path of paths) files.push(await readPlanFile(path, modules, names));
+  const files = sources.map((source) => planFileOf(source, modules, names));
   const first = files.find(({ signature }) => signature === undefined) ?? (files[0] as PlanFile);
   const other = files.find((file) => !isSamePlan(file, first));
   if (other !== undefined)
@@ -240,7 +252,7 @@ async function readProposal(paths: readonly string[], list: ModulesResponse, opt
     const installed = list.installed.find(({ declarationHash }) => declarationHash === module.declarationHash);
     return { ...module, name: module.name ?? installed?.name ?? null, isInstalled: installed !== undefined };
   });
-  return { signed, report: { ...described, modules: onNode, signatures, ...(await checkPlan(signed, options)) } };
+  return { signed, modules, report: { ...described, modules: onNode, signatures, ...(await checkPlan(signed, options)) } };
 }
 
 function warnOfMissing({ height, modules }: NonNullable<ModulesResponse["plan"]>): void {
@@ -259,10 +271,9 @@ async function chainFor(names: readonly string[], options: NodeChoice & PlanOpti
   return { list, modules: await plannableModules(options, [...running, ...names]) };
 }
 
-/** A plan file may name any module, and an application is checked against all. */
 async function plannableModules(
   { application }: PlanOptions,
-  names?: readonly string[],
+  names: readonly unknown[] | undefined,
 ): Promise<readonly PlannableModule<ModuleCommands>[]> {
-  return plannableOf<ModuleCommands>(await withApplication(await modulesFor(application === undefined ? names : undefined), application));
+  return plannableOf<ModuleCommands>(await modulesWithApplication(application, names));
 }

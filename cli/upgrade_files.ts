@@ -6,6 +6,7 @@ import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../comman
 import { verifyEd25519 } from "../crypto/ed25519_sodium.ts";
 import { sha256 } from "../crypto/hashes.ts";
 import { withAllVersions } from "../ledger/upgrades/known_modules.ts";
+import { namesOfEntries } from "../modules/named.ts";
 import { describeIssues } from "../node/config/json_file.ts";
 import { readJson } from "../node/config/json_text.ts";
 import { integer, namedModulesSchemaOf, type PlannableModule, strict } from "../node/config/named_modules.ts";
@@ -36,16 +37,34 @@ export interface PlanFile {
   readonly names?: PlanNames;
 }
 
+/** A signature, or the JSON of a plan, which needs the modules that it names. */
+type PlanSource = PlanFile | { readonly path: string; readonly json: unknown };
+
 /** Reads a plan, or a signature, which carries its plan. `known` serves a plan that has no `names` of its own. Throws CommandFailure "usage" that names every mistake. */
 export async function readPlanFile(path: string, modules: readonly PlannableModule[], known: PlanNames = NO_NAMES): Promise<PlanFile> {
+  return planFileOf(await readPlanSource(path), modules, known);
+}
+
+export async function readPlanSource(path: string): Promise<PlanSource> {
   const json = readJson(await readTextFile(path, "file", FILE_BYTES_MAX));
   if (!json.ok) throw usageFailure(`${path} is not JSON: ${json.message}`);
   // Validators sign what they read, so a name that stands twice is a mistake here, not a warning.
   if (json.repeated.length > 0)
     throw usageFailure(`${path}: ${json.repeated.join("\n").replaceAll("the last one counts; remove the other", "remove one")}`);
-  if (isRecord(json.value) && "signature" in json.value) return readSignature(path, json.value);
-  const own = planNamesSchema.safeParse(isRecord(json.value) ? json.value.names : undefined).data;
-  const parsed = planSchemaOf(modules, own ?? known).safeParse(json.value);
+  return isRecord(json.value) && "signature" in json.value ? readSignature(path, json.value) : { path, json: json.value };
+}
+
+/** The modules that these files name, by name or by id. Undefined if they may name any. */
+export function namesIn(sources: readonly PlanSource[]): readonly unknown[] | undefined {
+  const ids = sources.flatMap((source) => ("plan" in source ? source.plan.modules.map(({ id }) => id) : []));
+  return namesOfEntries(sources.flatMap((source) => ("json" in source ? Object(source.json).modules : [])))?.concat(ids);
+}
+
+export function planFileOf(source: PlanSource, modules: readonly PlannableModule[], known: PlanNames = NO_NAMES): PlanFile {
+  if ("plan" in source) return source;
+  const { path, json } = source;
+  const own = planNamesSchema.safeParse(isRecord(json) ? json.names : undefined).data;
+  const parsed = planSchemaOf(modules, own ?? known).safeParse(json);
   if (!parsed.success) throw usageFailure(`plan ${path} has mistakes:\n${describeIssues(parsed.error).join("\n")}`);
   const { chainId, names, ...plan } = parsed.data;
   return { path, chainId, plan, signature: undefined, ...(names !== undefined && { names }) };

@@ -20,7 +20,16 @@ import { toHex } from "../types/bytes.ts";
 import { planSigningBytes } from "../types/modules/upgrade_plan.ts";
 import { fetchModules } from "./module.ts";
 import { checkPlan, fetchPlanNames, findObstacle, type PlanCheck } from "./upgrade_check.ts";
-import { describeFile, type PlanFile, readPlanFile, requireTrueNames, signatureFileText, writeNewFile } from "./upgrade_files.ts";
+import {
+  describeFile,
+  namesIn,
+  type PlanFile,
+  planFileOf,
+  readPlanSource,
+  requireTrueNames,
+  signatureFileText,
+  writeNewFile,
+} from "./upgrade_files.ts";
 import { requireSafeReplacements } from "./upgrade_replacements.ts";
 import { planText, trialText } from "./upgrade_text.ts";
 
@@ -38,7 +47,11 @@ const NO_NODE: PlanCheck = {
   trial: { type: "untried", reason: "no node of its chain was reached; name one with --node" },
 };
 
-export async function signPlan(path: string, options: SignOptions, modules: readonly PlannableModule[]): Promise<void> {
+export async function signPlan(
+  path: string,
+  options: SignOptions,
+  modulesFor: (names: readonly unknown[] | undefined) => Promise<readonly PlannableModule[]>,
+): Promise<void> {
   const config = options.config === undefined ? undefined : await readConfig(options.config, warn);
   const keyFile = options.keyFile ?? config?.keyFile;
   if (keyFile === undefined)
@@ -46,8 +59,10 @@ export async function signPlan(path: string, options: SignOptions, modules: read
   const genesis = config && (await readGenesis(config.genesis, warn));
   const ownChain = genesis && chainIdOf(genesis);
   const chain = await reachChain(options.node, { config, ownChain });
+  const source = await readPlanSource(path);
+  const modules = await modulesFor(namesIn([source]));
   // A later market can have the symbol of one in genesis.
-  const file = await readPlanFile(path, modules, chain?.names ?? (genesis ? { ...namesOfGenesis(genesis), markets: [] } : NO_NAMES));
+  const file = planFileOf(source, modules, chain?.names ?? (genesis ? { ...namesOfGenesis(genesis), markets: [] } : NO_NAMES));
   // Signing a signature file would vouch for bytes that the operator has not read.
   if (file.signature !== undefined) throw usageFailure(`${path} is a signature; sign the plan file itself`);
   if (ownChain !== undefined && ownChain !== file.chainId)

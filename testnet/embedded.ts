@@ -19,8 +19,9 @@ import { hostClusters } from "./clusters/hosted.ts";
 import type { CustodyAccess } from "./control/banner.ts";
 import { claimDirectory, randomNameOf, removeDirectory, testnetDirectoryOf } from "./control/directories.ts";
 import type { HostedTestnet, StartedTestnet } from "./control/hosted_testnet.ts";
+import { namesNoModule } from "./control/names.ts";
 import type { LiveStatus } from "./control/status.ts";
-import { type HostPlan, hostPlanOf, upOptionsOf } from "./control/up_options.ts";
+import { type HostPlan, hostPlanOf, UP_OPTIONS, upOptionsOf } from "./control/up_options.ts";
 import { COMMAND_OPTIONS, typedCommandOf, validatorOf } from "./control/words.ts";
 import { endOf, liveCommandOf } from "./faults/live_command.ts";
 import type { TestnetModule } from "./modules/module_testnet.ts";
@@ -242,6 +243,12 @@ export function embeddedPlanOf({ onProgress: _, ...options }: EmbeddedOptions, m
     const nameOf = (_: string, no: string | undefined, flag: string): string => `${camelCaseOf(flag)}${no === undefined ? "" : ": false"}`;
     throw new CommandFailure(error.code, error.message.replace(/(?<![\w/"-])--(no-)?([a-z][a-z-]*)/g, nameOf), { cause: error });
   }
+}
+
+/** An option that `up` lacks is a module's, or a mistake that is compared with theirs. */
+export function mayNameModules({ onProgress: _, ...options }: EmbeddedOptions): boolean {
+  const plain = Object.keys(UP_OPTIONS).filter((flag) => !flag.startsWith("no-") && namesNoModule(["up", `--${flag}`]));
+  return Object.entries(options).some(([name, value]) => value !== undefined && !plain.map(camelCaseOf).includes(name));
 }
 
 const camelCaseOf = (flag: string): string => flag.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());

@@ -16,7 +16,11 @@ interface NewLedger {
 /** A chain that is founded for an application has none unless a module needs them, so its nodes load nothing of the exchange.
  *  An earlier revision keeps them, and so repeats its chain id (UP17). */
 export function hasDefaultMarkets({ application, modules, revision }: NewLedger): boolean {
-  return application === undefined || hasEarlierDefaults(revision) || [application, ...modules].some(bringsMarkets);
+  return hasMarketsUnasked({ application, revision }) || [application ?? [], modules].flat().some(bringsMarkets);
 }
+
+/** The part of that which is known before any module is loaded. */
+export const hasMarketsUnasked = ({ application, revision }: { readonly application: unknown } & Pick<NewLedger, "revision">): boolean =>
+  application === undefined || hasEarlierDefaults(revision);
 
 const bringsMarkets = ({ id, needs }: ModuleApi): boolean => id === markets.id || needs.some(bringsMarkets);

@@ -140,12 +140,12 @@ export interface TestnetOptions extends EmbeddedOptions {
 export async function startTestnet(options: TestnetOptions = {}): Promise<Testnet> {
   // The rest does not load on an unsupported platform.
   await requireSupportedPlatform();
-  const [{ startEmbedded }, { loadTestnetModules }, { MODULES }] = await Promise.all([
+  const [{ startEmbedded, mayNameModules }, { loadTestnetModules }, { modulesFor }] = await Promise.all([
     import("../../testnet/embedded.ts"),
     import("../../testnet/modules/module_testnet.ts"),
-    import("../../modules/index.ts"),
+    import("../../modules/named.ts"),
   ]);
-  return startEmbedded(options, await loadTestnetModules(MODULES));
+  return startEmbedded(options, await loadTestnetModules(await modulesFor(mayNameModules(options) ? undefined : [])));
 }
 
 /** Runs a chaos scenario on real validators around your own clients, and checks their history. Resolves if the verdict is held, and rejects
