@@ -45,7 +45,7 @@ export async function* followDepth(
         yield book;
         // X333: a new tick empties the book, and passes its symbol on. A failure is left to the stream.
         if (book.bids.length + book.asks.length === 0)
-          timer = setInterval(() => Promise.allSettled([context.market(name).then(moveTo)]), SUCCESSOR_POLL_MS);
+          timer = setInterval(() => void Promise.allSettled([context.market(name).then(moveTo)]), SUCCESSOR_POLL_MS);
       }
     } finally {
       clearInterval(timer);

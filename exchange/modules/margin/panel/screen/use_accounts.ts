@@ -1,3 +1,5 @@
+/** The margin subaccounts that a page shows and trades in. */
+
 import { usePolled } from "../../../../../client/dashboard/use_polled.ts";
 import { t } from "../../../../../types/schema/index.ts";
 import { isShownWith, type Purpose, subaccountFor } from "../../client/subaccounts.ts";
