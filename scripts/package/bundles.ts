@@ -57,6 +57,8 @@ export async function bundlePrograms(target: BundleTarget, programs: readonly Pr
     platform: "node",
     target: "esnext",
     external: NATIVE_PACKAGES,
+    // Its main file hides its imports from bundlers.
+    alias: { "jsonc-parser": "jsonc-parser/lib/esm/main.js" },
     banner: { js: REQUIRE },
     plugins: [
       ownFiles(kind),
