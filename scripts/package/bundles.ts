@@ -100,11 +100,14 @@ function withStaticImports(source: string, eager: RegExp): string {
   return [rewritten, ...imports].join("\n");
 }
 
+/** As modules/list.ts imports them. The venue file's parts of the cluster's modules are commands too. */
+const SIMULATION_AND_COMMANDS = /^(\.|\.\.\/exchange\/modules)\/\w+\/(sim|commands)\b|^\.\.\/exchange\/venue_file\/modules\//;
+
 function withoutSimulationAndCommands(): Plugin {
   return {
     name: "without simulation and commands",
     setup(build) {
-      build.onResolve({ filter: /^(\.|\.\.\/exchange\/modules)\/\w+\/(sim|commands)\b/ }, ({ path, resolveDir }) => {
+      build.onResolve({ filter: SIMULATION_AND_COMMANDS }, ({ path, resolveDir }) => {
         const file = join(resolveDir, path);
         return { path: pathToFileURL(file).href, external: true };
       });
