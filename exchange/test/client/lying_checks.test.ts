@@ -69,8 +69,11 @@ t.test("CL52: control goes to an id without an open account only with `open`", a
   await t.rejects(protect({ safeAccount: TYPO, open: "no" }), { reason: "badInput" });
   t.notOk(paths.includes("POST"));
 
-  let record;
-  const lies = { [`${OTHER}.*`]: (json) => void (record = json.record), [`${TYPO}.*`]: (json) => void (json.record = record) };
+  const copied = {};
+  const lies = {
+    [`${OTHER}.*`]: ({ record }) => void Object.assign(copied, { record }),
+    [`${TYPO}.*`]: (json) => void Object.assign(json, copied),
+  };
   const { height } = fixture.ledger;
   await t.rejects(protect({ safeAccount: TYPO }, behind(lies).client), "a node that calls it open");
   t.equal(fixture.ledger.height, height);
