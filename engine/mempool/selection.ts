@@ -2,7 +2,7 @@
  *  (*authors*) sent, whose transactions are *rows* of typed arrays (M4).
  *
  *  There are two passes, so that no author can crowd out the others. The first gives an equal share of the block to each peer, and one to
- *  the open pool with our own rows. The second fills the block with what the first passed over (SP5).
+ *  the open pool with our own rows: by count, by bytes and by gas. The second fills the block with what the first passed over (SP5).
  *
  *  A validator whose leader is late also uses this order, to find the oldest transaction to relay to it (M9). */
 
@@ -22,8 +22,15 @@ export interface Selection extends Omit<SelectRequest, "isExcluded"> {
   readonly isDeferred?: (pooled: Pooled) => boolean;
   /** The caller's last check, such as whether the sender can pay. It is called at most once for each transaction, in the block's order. */
   readonly isWorthy: (pooled: Pooled) => boolean;
+  /** The fraction of the block's gas that a transaction takes. Undefined where a block's bytes bound its gas. */
+  readonly gasFractionOf?: ((pooled: Pooled) => number) | undefined;
   /** The priority transactions, which come first. They fit the block, and are neither carried nor expired (FE6). */
   readonly urgent?: readonly ParsedTransaction[];
+}
+
+/** How much of its share an author has used. `gas` is a fraction of the block's. */
+interface Used extends Waiting {
+  gas: number;
 }
 
 /** Returns the block's transactions, and leaves them in the pools. */
@@ -36,20 +43,30 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
   const passedOver: Pooled[] = [];
   let bytes = selected.reduce<number>((sum, each) => sum + (each as ParsedTransaction).bytes.length, 0);
   let misfits = 0;
+  const gasFractionOf = parts > 1 ? selection.gasFractionOf : undefined;
+  const gasShare = selected.reduce<number>((left, each) => left - (gasFractionOf?.(each) ?? 0), 1) / parts;
   const isFull = (): boolean => selected.length >= countMax || misfits === SELECT_MISFITS_MAX;
 
   /** `used` is how much of its share the transaction's author has used; undefined in the second pass. */
-  function consider(pooled: Pooled, used: Waiting | undefined): void {
+  function consider(pooled: Pooled, used: Used | undefined): void {
     if (isFull() || (typeof pooled !== "number" && first.has(pooled)) || isDeferred?.(pooled) === true) return;
     if (used !== undefined && (used.count * parts >= countMax || used.bytes * parts >= bytesMax)) return void passedOver.push(pooled);
     const isRow = typeof pooled === "number";
     if ((isRow ? rows.expiryOf(pooled) : pooled.expiryHeight) < height || isCarried(pooled)) return;
     const length = isRow ? rows.lengthOf(pooled) : pooled.bytes.length;
+    const gas = used === undefined ? 0 : (gasFractionOf?.(pooled) ?? 0);
     if (used !== undefined) {
+      // An author's first transaction may exceed the share, or a large one would starve. One that does not fit ends the share, so that
+      // its sender's later ones cannot overtake it.
+      if (used.gas > 0 && used.gas + gas > gasShare) {
+        used.count = countMax;
+        return void passedOver.push(pooled);
+      }
       used.count++;
       used.bytes += length;
     }
     if (!isWorthy(pooled)) return;
+    if (used !== undefined) used.gas += gas;
     if (bytes + length > bytesMax) misfits++;
     else {
       bytes += length;
@@ -57,12 +74,12 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
     }
   }
 
-  const usedByAuthor = new Map<Waiting, Waiting>();
-  const usedByPool = { count: 0, bytes: 0 };
+  const usedByAuthor = new Map<Waiting, Used>();
+  const usedByPool = { count: 0, bytes: 0, gas: 0 };
   let entry = pool.oldest;
   for (const batch of rows.waitingBatches) {
     if (isFull()) break;
-    const used = batch.isOwn ? usedByPool : (usedByAuthor.get(batch.author) ?? { count: 0, bytes: 0 });
+    const used = batch.isOwn ? usedByPool : (usedByAuthor.get(batch.author) ?? { count: 0, bytes: 0, gas: 0 });
     usedByAuthor.set(batch.author, used);
     for (const row of batch.rows) {
       if (!rows.isWaiting(row)) continue;

@@ -60,6 +60,32 @@ export function createGasBudget(
   if (gasOf === undefined) return undefined;
   let left = blocks * BLOCK_GAS_MAX;
   let workLeft = workMax;
+  const costOf = createCostReader(gasOf, rows);
+  return (pooled) => {
+    const { gas, work } = costOf(pooled);
+    if (gas > left) return false;
+    if (work > workLeft) return false;
+    left -= gas;
+    workLeft -= work;
+    return true;
+  };
+}
+
+/** SP5: returns a function that gives the fraction of a block's gas that a transaction takes, or of `workMax` if that is larger. */
+export function createGasFraction(
+  gasOf: GasCounter | undefined,
+  workMax: number | undefined,
+  rows: BatchRows,
+): ((pooled: Pooled) => number) | undefined {
+  if (gasOf === undefined) return undefined;
+  const costOf = createCostReader(gasOf, rows);
+  return (pooled) => {
+    const { gas, work } = costOf(pooled);
+    return Math.max(gas / BLOCK_GAS_MAX, workMax === undefined ? 0 : work / Math.max(1, workMax));
+  };
+}
+
+function createCostReader(gasOf: GasCounter, rows: BatchRows | undefined): (pooled: Pooled) => { gas: number; work: number } {
   const span: Span = { bytes: new Uint8Array(0), start: 0, end: 0 };
   const gasOfPooled = (pooled: Pooled): number => {
     if (typeof pooled !== "number") return pooled.sealed === undefined ? gasOf(pooled) : 0;
@@ -69,12 +95,7 @@ export function createGasBudget(
   return (pooled) => {
     const transaction = typeof pooled === "number" ? (rows as BatchRows).fieldsOf(pooled) : pooled;
     const gas = gasOfPooled(pooled);
-    const work = WORK_PER_GAS * gas + SLOT_WORK * transaction.operationCount;
-    if (gas > left) return false;
-    if (work > workLeft) return false;
-    left -= gas;
-    workLeft -= work;
-    return true;
+    return { gas, work: WORK_PER_GAS * gas + SLOT_WORK * transaction.operationCount };
   };
 }
 

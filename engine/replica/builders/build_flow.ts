@@ -27,7 +27,7 @@ import type { Context } from "../context.ts";
 import { isTooEarly } from "../epochs/before_members.ts";
 import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
 import { responsesFor } from "../epochs/readiness_flow.ts";
-import { createGasBudget, fitsBlockGas, leavesWorkForPasses, workBeside } from "../offer_flow.ts";
+import { createGasBudget, createGasFraction, fitsBlockGas, leavesWorkForPasses, workBeside } from "../offer_flow.ts";
 import { selectPriority } from "../priority_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing, listForOwnBuild } from "../sealing/list_flow.ts";
@@ -213,7 +213,8 @@ function selectTransactions(
   const { application } = context;
   const isPriced = application.query("changesAt", effect.executedHeight).pricedWork;
   const workMax = isPriced ? Math.min(workBeside(lane), application.query("leaderWork")) : undefined;
-  const takeGas = createGasBudget(context.blocks.execution.gasCounterAt(effect.executedHeight), 1, workMax, rows);
+  const gasOf = context.blocks.execution.gasCounterAt(effect.executedHeight);
+  const takeGas = createGasBudget(gasOf, 1, workMax, rows);
   for (const answer of answers) takeGas?.(answer);
   let keygenCount = 0;
   let memberCount = answers.length;
@@ -245,6 +246,7 @@ function selectTransactions(
     isCarried: (pooled) => (typeof pooled === "number" ? carried.hasAt(rows.hashes, pooled) : carried.has(pooled.hash)),
     isDeferred: (pooled) => solvency.isDeferred(typeof pooled === "number" ? rows.senderOf(pooled) : pooled.sender),
     isWorthy,
+    gasFractionOf: createGasFraction(gasOf, workMax, rows),
   });
   for (const { pooled, refusal } of dropped) drop(context, pooled, refusal);
   return answers.length === 0 ? worthy : [...answers, ...worthy];

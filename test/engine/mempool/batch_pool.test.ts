@@ -165,3 +165,21 @@ t.test("M4, SP5: a block takes transactions in order of arrival, and first an eq
   t.same(select(100, 60), hashes(1, 2, 7, 8, 9, 3));
   t.same(select(6, 1_000, hashes(1, 2)), hashes(3, 4, 7, 8, 9, 5));
 });
+
+t.test("SP5: authors share the gas too; a first transaction may exceed the share, and none overtakes one that did not fit", async (t) => {
+  const pools = createBatches();
+  pools.bring(1, all(1, 2, 3, 4));
+  pools.bring(2, all(5, 6));
+  const hashOf = (pooled) => (typeof pooled === "number" ? pools.batches.rows.hashOf(pooled) : pooled.hash);
+  /** `eighths` is the gas of the transactions 1 to 7. */
+  function select(eighths, urgent = []) {
+    const gasFractionOf = (pooled) => eighths[hashes(1, 2, 3, 4, 5, 6, 7).indexOf(hashOf(pooled))] / 8;
+    const block = { countMax: 100, bytesMax: 1_000, height: Height.of(1), isCarried: () => false, isWorthy: () => true };
+    return selectOpen(pools, { ...block, gasFractionOf, urgent }).map(hashOf);
+  }
+  t.same(select([1, 1, 1, 1, 1, 1]), hashes(1, 2, 3, 4, 5, 6));
+  t.same(select([2, 2, 2, 2, 1, 1]), hashes(1, 2, 5, 6, 3, 4));
+  t.same(select([1, 4, 1, 1, 1, 1]), hashes(1, 5, 6, 2, 3, 4));
+  t.same(select([1, 1, 1, 2, 5, 1]), hashes(1, 2, 3, 5, 4, 6));
+  t.same(select([1, 1, 1, 1, 1, 1, 4], all(7)), hashes(7, 1, 2, 5, 6, 3, 4), "they share what priority transactions leave");
+});

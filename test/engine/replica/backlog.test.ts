@@ -78,6 +78,33 @@ t.test("M7: a validator's deferred rows do not count among its batches, and all 
   t.ok(cluster.run({ forMs: 2_000, until: () => transactions.map(hashTransaction).every(isFinal) }));
 });
 
+t.test("SP5: while one validator floods the chain with heavy transactions, another's gets into the next block", async (t) => {
+  const { cluster, node, bring, isFinal } = clusterOf();
+  const counter = () => BLOCK_GAS_MAX / 8;
+  for (const each of cluster.nodes) useGasCounter(each.application, () => counter);
+  cluster.run({ forMs: 4 * TEST_CONFIG.consensus.heartbeatMs + 100 });
+  const before = node.finalized.length;
+  const flood = times(48, () => cluster.transfer(1));
+  const lone = cluster.transfer(2);
+  for (const each of cluster.nodes) {
+    bring(each, flood);
+    const source = { type: "peer", sender: cluster.senderOf(cluster.nodes[each === cluster.nodes[2] ? 1 : 2]) };
+    cluster.inject(each, { type: "batch", source, transactions: [lone], hashes: hashEach([lone]) });
+  }
+  t.ok(cluster.run({ forMs: 5_000, until: () => [...flood, lone].map(hashTransaction).every(isFinal) }));
+  const blocks = node.finalized
+    .slice(before)
+    .map(({ receipts }) => [...receipts].map(({ hash }) => hash))
+    .filter((hashes) => hashes.length > 0);
+  const position = blocks.findIndex((hashes) => hashes.includes(hashTransaction(lone)));
+  t.ok(position <= 1, `it is in block ${position + 1} of the flood; the first may have been built before it came`);
+  t.same(
+    blocks.map(({ length }) => length),
+    [8, 8, 8, 8, 8, 8, 1],
+    "no gas is left unused",
+  );
+});
+
 t.test("M7: between two surveys, an execution classifies again only what it has changed", async (t) => {
   const { cluster, node, squat, bring } = clusterOf({ blockTransactionsMax: 2 });
   const transactions = [...times(60, (nonce) => squat(1, nonce)), ...times(100, () => cluster.transfer(2))];
