@@ -6,7 +6,7 @@ import type { SealingConfig } from "../engine/replica/sealing/sealing.ts";
 import { NETWORK_LIMITS } from "../p2p/limits.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import { Height } from "../types/ids.ts";
-import { BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../types/limits.ts";
+import { BLOCK_BODY_BYTES_MAX, BLOCK_TRANSACTIONS_MAX, COMMON_HEIGHTS_APART } from "../types/limits.ts";
 import type { NodeConfig } from "./config/config.ts";
 import type { InputQueueLimits } from "./driver/input_queue.ts";
 import type { UnprovenBlocks } from "./driver/unproven_blocks.ts";
@@ -121,6 +121,16 @@ export const HEIGHT_DISTANCES: HeightDistances = {
   stateSyncLeadMin: 4 * COMMON_HEIGHTS_APART,
 };
 
+export type BlockLimits = Pick<ReplicaConfig, "blockBytesMax" | "blockTransactionsMax">;
+
+/** SP26: the most that a leader puts into a block's unencrypted part. A ledger's budget of work is reckoned for half of the protocol's
+ *  block, which also leaves room for the sealed lane. Raw bytes have neither. */
+export function blockLimitsOf(application: string): BlockLimits {
+  return application === "null"
+    ? { blockBytesMax: BLOCK_BODY_BYTES_MAX, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX }
+    : { blockBytesMax: 4 * MIB, blockTransactionsMax: 8_192 };
+}
+
 /** The replica's local settings, on which nodes need not agree. Times in ms, sizes in bytes. */
 export function replicaConfig(
   parameters: ChainParameters,
@@ -130,7 +140,9 @@ export function replicaConfig(
     unproven,
     distances,
     distance,
+    application,
   }: {
+    readonly application: string;
     readonly distance: { readonly roundTripMs: number };
     readonly pacing: Pick<ViewPacing, "delayMs">;
     readonly unproven: Pick<UnprovenBlocks, "delayMs">;
@@ -163,8 +175,7 @@ export function replicaConfig(
       commonHeightsApart: distances.commonHeightsApart,
     },
     pool: { countMax: 65_536, bytesMax: 32 * MIB, senderCountMax: 4_096 },
-    blockBytesMax: 4 * MIB,
-    blockTransactionsMax: Math.min(8_192, BLOCK_TRANSACTIONS_MAX),
+    ...blockLimitsOf(application),
     get pushedTransactionsMax() {
       return pushedTransactionsMaxFor(bounds());
     },

@@ -2,12 +2,15 @@
  *  of a view is measured locally, so validators on a shared or slow machine make fewer and fuller blocks. There is no delay after an
  *  idle period, when waiting would gather nothing, or while the sealed lane is paused (E3), since that pause lasts a number of blocks.
  *  SP13: during a backlog views get less of the time, so blocks are fuller. V13: while builders bid for large blocks, the delay may
- *  be longer.
+ *  be longer. SP27: there is no delay after a full block.
  *
  *  It reads no clock. Consensus takes the delay once, when a view begins (consensus/pacemaker.ts). */
 
+import type { ReplicaConfig } from "../../engine/replica/config.ts";
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { View } from "../../types/ids.ts";
+import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { isVoteKind } from "../../types/votes/fast_finality.ts";
 
 export interface ViewPacing {
@@ -37,18 +40,23 @@ const BUILDER_TRANSACTIONS_MIN = 32;
 /** V13: the delay is then at most this multiple of the usual bound, which is still less than any follower waits. */
 const BUILDER_DELAY_FACTOR = 3;
 
-/** `fixedMs` is the operator's override. `delayMsMax` is the usual bound on the delay, and `deltaMs` the measured message delay. */
-export function createViewPacing({
-  fixedMs,
-  delayMsMax,
-  deltaMs,
-  isLanePaused,
-}: {
+interface ViewPacingOptions {
+  /** The operator's override. */
   readonly fixedMs: number | undefined;
+  /** The usual bound on the delay. */
   readonly delayMsMax: number;
+  /** The measured message delay. */
   readonly deltaMs?: () => number;
   readonly isLanePaused?: () => boolean;
-}): ViewPacing {
+  /** What our own blocks hold at most. */
+  readonly block?: Pick<ReplicaConfig, "blockBytesMax" | "blockTransactionsMax">;
+}
+
+/** SP27: whether such a block may have had no room for one more transaction. */
+const isFull = ({ transactionCount, bodyBytes }: BlockHeader, block: ViewPacingOptions["block"]): boolean =>
+  block !== undefined && (transactionCount >= block.blockTransactionsMax || bodyBytes + TRANSACTION_BYTES_MAX > block.blockBytesMax);
+
+export function createViewPacing({ fixedMs, delayMsMax, deltaMs, isLanePaused, block }: ViewPacingOptions): ViewPacing {
   let delayMs = fixedMs ?? 0;
   let busyMs = 0;
   let costMs: number | undefined;
@@ -62,6 +70,7 @@ export function createViewPacing({
   /** The transactions in those two proposals. */
   let proposed = 0;
   let carried = 0;
+  const full = { isProposed: false, isCarried: false };
   /** Batches since the latest proposal, between the two latest, and the latter as of our last vote. A client's request is one batch. */
   const batches = { since: 0, between: 0, gathered: 0 };
   let builderViewsLeft = 0;
@@ -81,7 +90,7 @@ export function createViewPacing({
 
   return {
     get delayMs() {
-      return fixedMs === undefined && isLanePaused?.() === true ? 0 : delayMs;
+      return fixedMs === undefined && (full.isCarried || isLanePaused?.() === true) ? 0 : delayMs;
     },
     note(input, nowMs) {
       if (fixedMs !== undefined) return;
@@ -90,6 +99,7 @@ export function createViewPacing({
         batches.between = batches.since;
         batches.since = 0;
         proposed = input.proposal.header.transactionCount;
+        full.isProposed = isFull(input.proposal.header, block);
         if (input.proposal.bid !== undefined) builderViewsLeft = BUILDER_VIEWS;
       }
       if (input.type === "bid") builderViewsLeft = BUILDER_VIEWS;
@@ -103,6 +113,7 @@ export function createViewPacing({
         lastView = input.vote.ballot.view;
         arrivals = sinceProposal;
         carried = proposed;
+        full.isCarried = full.isProposed;
         batches.gathered = batches.between;
         builderViewsLeft = Math.max(0, builderViewsLeft - 1);
         spend(nowMs);

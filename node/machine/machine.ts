@@ -27,7 +27,7 @@ import { createUnprovenBlocks, type UnprovenBlocks } from "../driver/unproven_bl
 import { createViewPacing, type ViewPacing } from "../driver/view_pacing.ts";
 import type { RemoteSigner } from "../lease/interface.ts";
 import type { ChainAccess, ModuleProtocols, NodeLedger } from "../ledger/interface.ts";
-import { HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } from "../limits.ts";
+import { blockLimitsOf, HEIGHT_DISTANCES, type HeightDistances, PROOF_LIMITS, replicaConfig } from "../limits.ts";
 import type { ListedEntry } from "../modules/entry.ts";
 import { createDistance, type Distance } from "../network/distance_watch.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -118,7 +118,7 @@ export async function buildMachine(config: NodeConfig, options: MachineOptions, 
     ledger: ledger.client,
     sealing,
     epochs,
-    config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances, distance }),
+    config: replicaConfig(genesis.parameters, config, { pacing, unproven, distances, distance, application: genesis.application }),
     recovered,
     resumesSigning: options.resumeSigning,
     hasRemoteSigner: remoteSigner !== undefined,
@@ -231,6 +231,7 @@ function pacingOf(
     fixedMs: config.proposeDelayMs,
     delayMsMax: identity.genesis.parameters.deltaMsMin / 2,
     deltaMs,
+    block: blockLimitsOf(identity.genesis.application),
     // The block that resumes the lane names the first height after the pause, so sealed transactions wait for that block too.
     isLanePaused: () => isPausedAt(application.height) || isPausedAt(application.height - 1),
   });

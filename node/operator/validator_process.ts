@@ -10,7 +10,7 @@ import { withReadFailure } from "../driver/store_errors.ts";
 import { LOG_FLUSH_MS } from "../limits.ts";
 import type { RunningNode } from "../node.ts";
 import { defaultThreads, ownCores } from "../threads/count.ts";
-import { limitHeapGrowth, tuneHeap } from "./heap.ts";
+import { growHeapUnderLoad, limitHeapGrowth, tuneHeap } from "./heap.ts";
 import { createLogger } from "./logger.ts";
 import { socketBudget } from "./open_files.ts";
 import { type NodeOwner, type RunOptions, runNode } from "./run_node.ts";
@@ -54,7 +54,9 @@ function announce(node: RunningNode, { config, isFirst }: { readonly config: Nod
     // SP22: before any flag changes, and long before a crash.
     saveCompileCache();
     tuneHeap();
-    limitHeapGrowth(config.threads ?? defaultThreads(ownCores()));
+    const threadCount = config.threads ?? defaultThreads(ownCores());
+    limitHeapGrowth(threadCount);
+    if (!node.hasLedger) growHeapUnderLoad(threadCount);
   }
   process.stdout.write(`${readyLine(node)}\n`);
 }

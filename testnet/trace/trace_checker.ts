@@ -15,6 +15,7 @@ import { createCheckWindow, WINDOW_HEIGHTS } from "../../chaos/checks/window.ts"
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
 import type { TraceEvent, TraceEventType } from "../../chaos/trace/events.ts";
 import type { Check } from "../../chaos/verdict/verdict.ts";
+import { blockLimitsOf } from "../../node/limits.ts";
 import { createRecentSet } from "../../types/collections/recent_set.ts";
 import { voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
@@ -39,8 +40,6 @@ export interface TraceChecker {
 
 /** A validator's clock may be this far ahead of ours. */
 const CLOCK_MS = 50;
-/** The most transactions that real validators put into a block (`node/limits.ts`). */
-const BLOCK_TRANSACTIONS_MAX = 8_192;
 /** The testnet checks these by asking the validators and watching their processes. */
 const POLLED: readonly Invariant[] = ["progress", "noCrash"];
 const VOTES_REMEMBERED = 65_536;
@@ -59,7 +58,8 @@ export function createTraceChecker(options: {
   const { genesisTimeMs } = options;
   const window = createCheckWindow(options.windowHeights ?? WINDOW_HEIGHTS);
   const cluster = { ...options.cluster, window };
-  const protocol = { ...options.scenario.protocol, blockTransactionsMax: BLOCK_TRANSACTIONS_MAX };
+  const { blockTransactionsMax } = blockLimitsOf(options.scenario.application);
+  const protocol = { ...options.scenario.protocol, blockTransactionsMax };
   const scenario = { ...options.scenario, protocol };
   const checked = { cluster, scenario, genesisTimeMs: genesisTimeMs + CLOCK_MS, hasRealProcesses: true };
   const hasOneSet = scenario.members === undefined;

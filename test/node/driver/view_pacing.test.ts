@@ -3,6 +3,7 @@
 import t from "tap";
 import type { ReplicaInput } from "../../../engine/replica/interface.ts";
 import { createViewPacing } from "../../../node/driver/view_pacing.ts";
+import { blockLimitsOf, HEIGHT_DISTANCES, replicaConfig } from "../../../node/limits.ts";
 import { type BlockHash, Epoch, Height, ValidatorIndex, View } from "../../../types/ids.ts";
 
 const START: ReplicaInput = { type: "start" };
@@ -168,4 +169,36 @@ t.test("V13: for 16 views after a bid or a built block, a costly view waits up t
   t.strictSame([delayOf({ views: 15 }), delayOf({ views: 16 })], [150, 50]);
   t.equal(delayOf({ count: 32 }), 50, "a small block waits no longer than without builders");
   t.equal(delayOf({ costMs: 5 }), 15, "a cheap view waits no longer than without builders");
+});
+
+t.test("SP26: a leader fills the protocol's block with raw bytes, and half of it on a ledger", async (t) => {
+  const local = { pacing: {}, unproven: {}, distances: HEIGHT_DISTANCES, distance: {} };
+  const configOf = (application) => replicaConfig({}, {}, { ...local, application });
+  t.match(configOf("null"), { blockTransactionsMax: 16_384, blockBytesMax: 8 * 2 ** 20 });
+  t.match(configOf("ledger"), { blockTransactionsMax: 8_192, blockBytesMax: 4 * 2 ** 20 });
+});
+
+t.test("SP27: no view waits after a full block that we voted for", async (t) => {
+  const cases = [
+    ["null", 16_384, 1_000_000, true],
+    ["null", 64, 8 * 2 ** 20 - 100_000, true],
+    ["null", 8_192, 4 * 2 ** 20, false],
+    ["ledger", 8_192, 1_000_000, true],
+    ["ledger", 8_191, 1_000_000, false],
+  ];
+  for (const [application, transactionCount, bodyBytes, isFull] of cases) {
+    const pacing = createViewPacing({ fixedMs: undefined, delayMsMax: 100, block: blockLimitsOf(application) });
+    const proposal = { type: "proposal", proposal: { header: { transactionCount, bodyBytes } } };
+    const waitsAfter = (...inputs) => {
+      pacing.noteBusy(20);
+      for (const input of inputs) pacing.note(input, 0);
+      return pacing.delayMs > 0;
+    };
+    const waits = [
+      waitsAfter(PROPOSAL, arrivalOf(9), voteIn(1), proposal),
+      waitsAfter(arrivalOf(9), voteIn(2)),
+      waitsAfter(PROPOSAL, arrivalOf(9), voteIn(3)),
+    ];
+    t.same(waits, [true, !isFull, true], `${application}: ${transactionCount} transactions, ${bodyBytes} bytes`);
+  }
 });
