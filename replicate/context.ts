@@ -5,6 +5,7 @@ import { checkKeys, inputError, show } from "../client/modules/errors.ts";
 import { idOf } from "../client/modules/session.ts";
 import { type NamespaceClient, namespace } from "../modules/namespaces/client/index.ts";
 import { bytesOf, nameOf } from "../modules/namespaces/client/input.ts";
+import { type Log, logOf } from "../modules/namespaces/client/log.ts";
 import { dataHashOf } from "../modules/namespaces/crypto/namespace_log.ts";
 import type { ReplicateOptions, StateMachine } from "./interface.ts";
 import { type Digests, NAMED_REPLICAS_MAX } from "./position.ts";
@@ -12,6 +13,7 @@ import { type Digests, NAMED_REPLICAS_MAX } from "./position.ts";
 export interface Context {
   readonly client: Client & { readonly namespace: NamespaceClient };
   readonly name: string;
+  readonly log: Log;
   readonly machine: StateMachine;
   /** Undefined: anybody. */
   readonly writers: ReadonlySet<string> | undefined;
@@ -42,9 +44,11 @@ export function contextOf(options: ReplicateOptions): Context {
   if (typeof create !== "boolean") throw inputError(`\`create\` must be true or false, not ${show(create)}.`);
   if (create && client.account === undefined) throw inputError("`create` needs a client with an `account`.");
   const writers = options.writers === "anybody" ? undefined : accountsOf(options.writers, "writers");
+  const name = nameOf(options.name);
   return {
     client: client.use(namespace),
-    name: nameOf(options.name),
+    name,
+    log: client.use(logOf(name)).log,
     machine,
     writers,
     writersHash: dataHashOf(bytesOf(writers === undefined ? "anybody" : [...writers].sort().join())),

@@ -4,8 +4,7 @@
 import { pause } from "../client/events.ts";
 import { ClientError, show } from "../client/modules/errors.ts";
 import { hasRun } from "../client/taken_nonce.ts";
-import { namespaces as api } from "../modules/namespaces/api.ts";
-import { awaitMore, isPassing } from "../modules/namespaces/client/follow.ts";
+import { isPassing } from "../modules/namespaces/client/follow.ts";
 import { bytesOf } from "../modules/namespaces/client/input.ts";
 import { dataHashOf } from "../modules/namespaces/crypto/namespace_log.ts";
 import { decodeFrame, encodeFrame } from "../modules/namespaces/wire/frames.ts";
@@ -132,20 +131,20 @@ export class Reader {
 
   /** SM9: refuses a namespace for which waiting cannot help. False if it is still to be opened. */
   async #checkNamespace(): Promise<boolean> {
-    const { client, name, create, writers, ending } = this.#context;
+    const { client, name, log, create, writers, ending } = this.#context;
     const how = { minHeight: 0, signal: ending.signal };
     const { after, frames, chainId } = this.position;
     this.#chainId = (await client.read((rpc) => rpc.genesis(), how)).chainId;
     if (chainId !== undefined && chainId !== this.#chainId) {
       // A successor chain has the entries of its predecessor from its first block on.
-      if (((await client.namespace.show(name, how))?.count ?? 0) >= frames) return true;
+      if (((await log.show(ending.signal))?.count ?? 0) >= frames) return true;
       const message =
         `The machine's state is from the chain ${chainId}, and "${name}" on the chain ${this.#chainId} lacks its entries. ` +
         "Connect to the right chain, or start from an empty database.";
       throw new ReplicaError("unreadable", message);
     }
     if (!create || after !== undefined) return true;
-    const record = await client.namespace.show(name, how);
+    const record = await log.show(ending.signal);
     if (record?.writer === undefined || [...(writers ?? [client.account])].every((each) => each === record.writer))
       return record !== undefined;
     const message = `${record.owner} has opened "${name}" for ${record.writer} alone, so the other writers can never append. Choose another name.`;
@@ -153,10 +152,10 @@ export class Reader {
   }
 
   async #catchUp(minHeight: number): Promise<void> {
-    const { client, name, isWriter, writersHash, digests, ending } = this.#context;
+    const { log, isWriter, writersHash, digests, ending } = this.#context;
     let next = this.position;
     let batch = emptyBatch();
-    for await (const entry of client.namespace.follow(name, { after: next.after, isLive: false, minHeight, signal: ending.signal })) {
+    for await (const entry of log.read({ after: next.after, minHeight, signal: ending.signal })) {
       const { sender, height, timeMs } = entry;
       const decoded = decodeFrame(entry.data);
       const frame = decoded?.type === "entries" && !isWriter(sender) ? undefined : decoded;
@@ -216,12 +215,12 @@ export class Reader {
 
   /** A replica that has just started replaces its account's report of another digest, since its database may be a new one. */
   #publish({ frame, own, same, other }: Checkpoint): void {
-    const { client, name, digests, ending } = this.#context;
+    const { client, name, log, digests, ending } = this.#context;
     const { account = "" } = client;
     const hasReported = same.includes(account) || (this.hasBegun && other.includes(account));
     if (own === null || digests?.replicas.has(account) !== true || hasReported || this.#report?.checkpoint === frame) return;
     const report = encodeFrame({ type: "digest", checkpoint: frame, digest: own });
-    const height = client.namespace.send(name, report, { sealed: false, signal: ending.signal }).then(
+    const height = client.namespace.send(name, report, { sealed: false, prove: !log.isOwn, signal: ending.signal }).then(
       (receipt) => receipt.height,
       (error: unknown) => {
         // A report that is appended twice counts once, so the next pass may repeat it.
@@ -233,16 +232,15 @@ export class Reader {
   }
 
   async #awaitMore(): Promise<void> {
-    const { client, name } = this.#context;
     this.#idle = new AbortController();
-    await awaitMore({ name, logs: client.use(api).namespaces.logs, signal: this.#idle.signal }, { count: this.position.frames });
+    await this.#context.log.awaitMore(this.position.frames, this.#idle.signal);
     this.#idle = undefined;
   }
 
   /** Throws if reading again cannot help. After the first read, a node that lies is waited out like one that is down (SM9). */
   async #recover(error: unknown): Promise<void> {
     if (!(error instanceof ClientError)) throw error;
-    const { client, name, create, ending } = this.#context;
+    const { client, name, log, create, ending } = this.#context;
     if (ending.signal.aborted) return;
     const index = this.position.entries;
     this.obstacle = error;
@@ -253,7 +251,7 @@ export class Reader {
       throw new ReplicaError("pruned", message, { index, cause: new Error(error.advice.replace(/ Or begin at .*/, ""), { cause: error }) });
     }
     if (error.reason === "namespaceNotFound" && create && this.position.after === undefined) {
-      await client.namespace.open({ name }, { signal: ending.signal }).catch((failure: unknown) => {
+      await client.namespace.open({ name }, { prove: !log.isOwn, signal: ending.signal }).catch((failure: unknown) => {
         if (isPaidFailure(failure) && failure.reason !== "nameTaken")
           throw new ReplicaError("unreadable", `The replica cannot open "${name}".`, { cause: failure });
         this.obstacle = failure;

@@ -271,11 +271,11 @@ export class Writer {
 
   /** `failure` is set if another attempt would fail too. */
   async #send(attempt: Attempt, signal: AbortSignal): Promise<{ readonly closedHeight?: number; readonly failure?: unknown }> {
-    const { client, name } = this.#context;
+    const { client, name, log } = this.#context;
     const frame = encodeFrame({ type: "entries", id: attempt.id, entries: attempt.calls.map(({ data }) => data) });
     try {
       const onSigned = (signed: PreparedTransaction) => this.#noteSigned(attempt, signed, signal);
-      const { height } = await client.namespace.send(name, frame, { signal, onSigned });
+      const { height } = await client.namespace.send(name, frame, { signal, onSigned, prove: !log.isOwn });
       await this.#reader.reach(height, signal);
       return { closedHeight: height };
     } catch (error) {

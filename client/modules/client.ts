@@ -29,7 +29,7 @@ import { withJoinedOrders } from "./joined.ts";
 import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet, type Payment, pay } from "./payments.ts";
 import { chainOf, createEventMethod, createQueryMethod, createRead, createTableClient, type NodeRequest, readRpc } from "./reads.ts";
 import { createTransactions, type Transactions } from "./send.ts";
-import { type ClientOptions, createSession, type Session } from "./session.ts";
+import { type ClientOptions, createSession, type OwnNode, type Session } from "./session.ts";
 import { type WatchedEvent, type WatchOptions, watch } from "./watch.ts";
 
 /** The methods throw `ClientError`. The client holds no connection or timer between calls, so it needs no closing. */
@@ -92,8 +92,12 @@ export function createClient(options: ClientOptions = {}): Client {
 }
 
 /** For an entry point whose clients know more routes and events. `adapt` replaces methods, also for all that `use` adds. */
-export function createClientWith(options: ClientOptions, adapt: (methods: Omit<Client, "use">) => Omit<Client, "use">): Client {
-  const session = createSession(options, (signal) => barrier(signal));
+export function createClientWith(
+  options: ClientOptions,
+  adapt: (methods: Omit<Client, "use">) => Omit<Client, "use">,
+  ownNode?: OwnNode,
+): Client {
+  const session = { ...createSession(options, (signal) => barrier(signal)), ownNode };
   const transactions = withJoinedOrders(createTransactions(session), session);
   const barrier = createBarrier({ send: transactions.send, deadlineMs: session.options.deadlineMs });
   const context = { session, transactions, resolveAsset: createAssetResolver(session) };

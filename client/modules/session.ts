@@ -40,7 +40,15 @@ export interface ClientOptions
   readonly joinOrders?: boolean | undefined;
 }
 
+/** EN6: the node that runs inside this program. */
+export interface OwnNode {
+  /** Asks a module's node part. Resolves with undefined if the node has no response now, or the signal aborts. */
+  ask(module: string, request: unknown, signal: AbortSignal): Promise<unknown>;
+}
+
 export interface Session {
+  /** Only the client of `startNode` has it. */
+  readonly ownNode?: OwnNode | undefined;
   readonly options: ClientOptions & { readonly deadlineMs: number; readonly requestDeadlineMs: number };
   readonly signer: SenderOptions["account"] | undefined;
   readonly nodes: Nodes;

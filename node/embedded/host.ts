@@ -10,6 +10,7 @@ import { disableDebuggerOfProgram } from "../../command/signals.ts";
 import { LOG_WAITING_BYTES_MAX, STOP_DEADLINE_MS, THREAD_RESOURCE_LIMITS } from "../limits.ts";
 import { errorFromData } from "../threads/errors.ts";
 import { createChannel, openPort, transferOf } from "../threads/port.ts";
+import { type AskNode, createProgramEnd } from "./channel.ts";
 import type { EmbeddedOptions, NodeEnd, NodeFacts, NodeLogger, NodeReport, NodeSetup, NodeThreadData } from "./interface.ts";
 import { setupOf } from "./setup.ts";
 
@@ -30,11 +31,12 @@ const BLOCKED = `a thread is blocked in a system call, as by a hung disk, so ${M
 const FATAL_LEVEL = 60;
 
 /** Resolves when the node serves. Throws CommandFailure when it cannot; its thread has ended then. */
-export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
+export async function hostNode(options: EmbeddedOptions): Promise<HostedNode & { readonly ask: AskNode }> {
   if (Object.hasOwn(Object(workerData), "sealstoneNode"))
     throw usageFailure("it calls startNode while a node imports it; give the application a file of its own");
   await disableDebuggerOfProgram();
   const { worker, closeLog } = startThread(setupOf(options), options.logger);
+  const channel = createProgramEnd((message) => worker.postMessage(message));
   const ready = Promise.withResolvers<NodeFacts>();
   const outcome = Promise.withResolvers<NodeEnd | CommandFailure>();
   const fail = (what: string, cause?: unknown): void =>
@@ -44,7 +46,8 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
   let logFields: object | undefined;
 
   worker.on("message", (report: NodeReport) => {
-    if (report.type === "ready") {
+    if (report.type === "response") channel.receive(report);
+    else if (report.type === "ready") {
       logFields = report.logFields;
       ready.resolve(report.facts);
     } else outcome.resolve(report.type === "ended" ? report.end : failureOf(errorFromData(report.error)));
@@ -55,6 +58,7 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
   const ended = outcome.promise.then(async (end): Promise<NodeEnd> => {
     isStopping = true;
     clearTimeout(deadline);
+    channel.close();
     closeLog();
     const isBlocked = !(await terminate(worker));
     const hasFailed = end instanceof CommandFailure;
@@ -77,7 +81,7 @@ export async function hostNode(options: EmbeddedOptions): Promise<HostedNode> {
     await ended;
   }
 
-  return { ...(await ready.promise), ended, stop };
+  return { ...(await ready.promise), ended, stop, ask: channel.ask };
 }
 
 /** False if the thread does not end in time. No runtime interrupts a system call (EN2). */

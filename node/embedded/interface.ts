@@ -3,6 +3,7 @@
 import type { ConfigFile } from "../config/config.ts";
 import type { ErrorData } from "../threads/errors.ts";
 import type { PortEnd } from "../threads/port.ts";
+import type { NodeResponse } from "./channel.ts";
 
 /** A logger of pino fits, and so does `console`. */
 export type NodeLogger = Readonly<Record<"error" | "warn" | "info" | "debug", (fields: Record<string, unknown>, message: string) => void>>;
@@ -56,5 +57,6 @@ export interface NodeThreadData {
 export type NodeReport =
   /** `logFields` name the node in its log, and are undefined if that is silent. */
   | { readonly type: "ready"; readonly facts: NodeFacts; readonly logFields: object | undefined }
+  | NodeResponse
   | { readonly type: "ended"; readonly end: NodeEnd }
   | { readonly type: "failed"; readonly error: ErrorData };

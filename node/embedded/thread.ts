@@ -16,6 +16,7 @@ import { runNode } from "../operator/run_node.ts";
 import { errorToData } from "../threads/errors.ts";
 import { openPort } from "../threads/port.ts";
 import { createThreadLog } from "../threads/thread_log.ts";
+import { createNodeEnd, type ProgramMessage } from "./channel.ts";
 import type { NodeEnd, NodeFacts, NodeReport, NodeSetup, NodeThreadData } from "./interface.ts";
 import { withRenewedLocks } from "./store_lock.ts";
 
@@ -37,7 +38,11 @@ export async function runNodeThread(builtIn: readonly ListedEntry[]): Promise<vo
 }
 
 async function run(setup: NodeSetup, builtIn: readonly ListedEntry[], threadLog: Logger): Promise<NodeEnd> {
-  const asked = new Promise<object>((resolve) => parentPort?.on("message", () => resolve({})));
+  let latest: RunningNode | undefined;
+  const respond = createNodeEnd(async (...request) => latest?.respondToProgram(...request), report);
+  const asked = new Promise<object>((resolve) => {
+    parentPort?.on("message", (message: ProgramMessage | "stop") => (message === "stop" ? resolve({}) : respond(message)));
+  });
   const modules = await withApplication(builtIn, setup.application);
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
@@ -46,7 +51,6 @@ async function run(setup: NodeSetup, builtIn: readonly ListedEntry[], threadLog:
   const logFields = { node: config.keyFile };
   const log = threadLog.child(logFields);
   for (const warning of warnings.concat(socketBudget(config.listen).warning ?? [])) log.warn(warning);
-  let latest: RunningNode | undefined;
 
   function onReady(node: RunningNode, { isFirst }: { readonly isFirst: boolean }): void {
     latest = node;

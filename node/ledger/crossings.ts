@@ -72,6 +72,7 @@ export const LEDGER_END: Crossings<LedgerEnd> = {
   stopFrom: "question",
   readInquiry: "question",
   respondToExchange: "question",
+  respondToProgram: "question",
   fileBytes: "question",
   readChunks: "question",
   releaseSnapshot: "notice",

@@ -26,6 +26,7 @@ import { type LoadedParts, loadParts } from "../modules/loaded_parts.ts";
 import { createModuleLoader } from "../modules/loader.ts";
 import { createVerifiers } from "../modules/proofs/verifiers.ts";
 import type { OrderLinks } from "../orders/order_links.ts";
+import type { NodeCore } from "../rpc/core.ts";
 import type { EngineCore } from "../rpc/engine_core.ts";
 import { createNodeCore } from "../rpc/node_core.ts";
 import { startRpc } from "../rpc/setup.ts";
@@ -125,6 +126,7 @@ export class Host implements LedgerHost, LedgerFacts {
   #history: NodeHistory | undefined;
   #builder: BuilderParts | undefined;
   #orderLinks: OrderLinks | undefined;
+  #core: NodeCore | undefined;
 
   constructor(options: HostOptions, started: Started, cleanups: Cleanup[]) {
     this.#options = options;
@@ -273,6 +275,7 @@ export class Host implements LedgerHost, LedgerFacts {
       checkEachWhile,
     });
     this.#orderLinks = core.orderLinks;
+    this.#core = core;
     const server = await startRpc({ ...this.#options, core, modules: modules.hosted });
     this.#cleanups.push({ name: "rpc", run: () => server.stop() });
     const ending = new AbortController();
@@ -303,6 +306,11 @@ export class Host implements LedgerHost, LedgerFacts {
     const exchange = this.#modules.hosted.flatMap(exchangesOf).find((each) => each.protocol === protocol);
     assert(exchange !== undefined, "the network has only the protocols of our modules");
     return exchange.respond(request);
+  }
+
+  async respondToProgram(module: string, request: unknown, signal: AbortSignal): Promise<unknown> {
+    const hosted = this.#modules.hosted.find(({ name }) => name === module);
+    return this.#core && hosted?.node.respondToProgram?.(viewOf(hosted, this.#core), request, signal);
   }
 
   async fileBytes(): Promise<number> {

@@ -68,6 +68,8 @@ export interface LedgerHost {
   stopFrom(step: "startModules" | "serve"): Promise<void>;
   readInquiry(name: string, response: Uint8Array): Promise<unknown>;
   respondToExchange(protocol: string, request: Uint8Array): Promise<Uint8Array>;
+  /** EN6. Undefined if the module has no response. */
+  respondToProgram(module: string, request: unknown, signal: AbortSignal): Promise<unknown>;
   /** The size of the files of modules and indexes. */
   fileBytes(): Promise<number>;
   /** These blocks are stored. */

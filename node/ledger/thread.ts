@@ -98,6 +98,7 @@ function ledgerEndOf(
     stopFrom: (step) => host.stopFrom(step),
     readInquiry: (name, response) => host.readInquiry(name, response),
     respondToExchange: (protocol, request) => host.respondToExchange(protocol, request),
+    respondToProgram: (module, request, signal) => host.respondToProgram(module, request, signal),
     fileBytes: () => host.fileBytes(),
     onRequests(requests) {
       if (isReplyOwed) return;

@@ -49,6 +49,8 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   readonly status?: { readonly fields?: Shape; read(view: ModuleView<Service>): object };
   /** Adds to `GET /v1/accounts/:id`, in the same way. */
   readonly account?: { readonly fields?: Shape; read(view: ModuleView<Service>, account: AccountId): object };
+  /** EN6: responds to the program that has embedded this node. Both values are plain data. It must end when the service stops. */
+  respondToProgram?(view: ModuleView<Service>, request: unknown, signal: AbortSignal): Promise<unknown>;
   addMetrics?(kinds: MetricKinds, view: ModuleView<Service>): void;
   readonly topics?: EventTopics<Service>;
   /** OL3: the events that order links send. Only the markets have them. Undefined while the chain has none. */

@@ -32,9 +32,9 @@ export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
   const { account, ...ofNode } = { ...options };
   // A wrong account is refused before the node starts. Creating a client makes no request.
   createNodeClient({ account });
-  const node = await hostNode(ofNode);
+  const { ask, ...node } = await hostNode(ofNode);
   // The program's own node is trusted, so its client needs no checkpoint, however old the chain is (EN5).
-  const client = createNodeClient({ url: node.url, chainId: node.chainId, checkpoint: "genesis", account });
+  const client = createNodeClient({ url: node.url, chainId: node.chainId, checkpoint: "genesis", account }, { ask });
   return { ...node, client, [Symbol.asyncDispose]: node.stop };
 }
 

@@ -2,15 +2,15 @@
  *  when a program asks for one. */
 
 import { createClientWith } from "../../client/modules/client.ts";
-import type { ClientOptions } from "../../client/modules/session.ts";
+import type { ClientOptions, OwnNode } from "../../client/modules/session.ts";
 import type { Rpc } from "../../client/rpc.ts";
 import type { Client, WatchOptions } from "../../exchange/client/client.ts";
 import type { MarketRpc } from "../../exchange/client/market_rpc.ts";
 
 const CLUSTER_EVENT_TYPES = ["block", "receipt", "finality"];
 
-export function createNodeClient(options: ClientOptions): Client {
-  return createClientWith(options, (methods) => {
+export function createNodeClient(options: ClientOptions, ownNode?: OwnNode): Client {
+  const adapt: Parameters<typeof createClientWith>[1] = (methods) => {
     async function* watch(filter?: WatchOptions) {
       const isOfCluster = (filter?.types ?? []).every((type) => CLUSTER_EVENT_TYPES.includes(type));
       yield* methods.watch(filter, isOfCluster ? undefined : (await import("../../exchange/client/events.ts")).MARKET_EVENTS);
@@ -20,7 +20,8 @@ export function createNodeClient(options: ClientOptions): Client {
       read: (request, how) => methods.read((rpc, ...rest) => request({ ...lazyMarketsOf(rpc), ...rpc }, ...rest), how),
       watch: watch as Client["watch"],
     };
-  }) as Client;
+  };
+  return createClientWith(options, adapt, ownNode) as Client;
 }
 
 /** The program's own node is trusted, so its catalog needs no proof (EN5). */

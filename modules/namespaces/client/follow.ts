@@ -46,7 +46,7 @@ export interface Source {
 }
 
 /** What the follower has yielded. The head is unknown if it begins at an index. */
-interface Position {
+export interface Position {
   readonly count: number;
   readonly head: string | undefined;
   readonly height: number;
@@ -82,7 +82,7 @@ export async function* follow(source: Source, options: NamespaceFollowOptions): 
   }
 }
 
-function positionOf({ after, from }: NamespaceFollowOptions): Position {
+export function positionOf({ after, from }: NamespaceFollowOptions): Position {
   if (after === undefined) {
     if (from === undefined || (Number.isSafeInteger(from) && from >= 0)) return { count: from ?? 0, head: undefined, height: 0 };
     throw inputError(`\`from\` is the index of an entry, a whole number from 0, not ${show(from)}.`);
@@ -107,7 +107,7 @@ async function proveFrom(reader: Reader, position: Position, minHeight: number |
 async function prove({ logs, name, signal, retry }: Reader, minHeight: number | undefined): Promise<Proven> {
   const what = `The namespace "${name}" cannot be proven`;
   const { value, height } = await retry(async () => orThrow(await logs.prove({ name }, { minHeight, signal }), { what }));
-  if (value === undefined) throw readError("namespaceNotFound", `There is no namespace "${name}"`, "Check the name, or open it first.");
+  if (value === undefined) throw notFoundError(name);
   return { count: value.count, head: value.head, height };
 }
 
@@ -142,15 +142,20 @@ async function* catchUp(reader: Reader, start: Position, proven: Proven): AsyncG
     while (position.count < end.count) {
       const page = await readPage(reader, { from: position.count, end, hasData: true }, proven.height);
       checkCursor(page.start);
-      for (const { height, timeMs, sender, data, bundleHash, head } of page.entries) {
+      for (const entry of page.entries) {
         if (signal?.aborted === true) throw readError("aborted", "The loop has ended", adviceOf({ type: "aborted" }));
         const index = position.count;
-        position = { count: index + 1, head, height };
-        yield { name, index, height, timeMs, sender, data, bundleHash, cursor: `${height}-${index + 1}-${head}` };
+        position = { count: index + 1, head: entry.head, height: entry.height };
+        yield entryOf(name, index, entry);
       }
     }
   }
   return position;
+}
+
+export function entryOf(name: string, index: number, entry: VerifiedPage["entries"][number]): NamespaceEntry {
+  const { height, timeMs, sender, data, bundleHash, head } = entry;
+  return { name, index, height, timeMs, sender, data, bundleHash, cursor: `${height}-${index + 1}-${head}` };
 }
 
 /** Asks the nodes that have executed `minHeight`, until one sends a page that verifies. */
@@ -196,6 +201,9 @@ class UnconfirmedError extends ClientError {}
 
 const readError = (reason: string, what: string, advice: string, cause?: RpcFailure): ClientError =>
   new ClientError(`${what} (${reason}). ${advice}`, { type: "read", reason, advice, cause });
+
+export const notFoundError = (name: string): ClientError =>
+  readError("namespaceNotFound", `There is no namespace "${name}"`, "Check the name, or open it first.");
 
 /** The first step is not repeated, since a wrong address should be reported at once. */
 function createRetry({ isLive, signal }: { readonly isLive: boolean; readonly signal: AbortSignal | undefined }): Retry {
