@@ -2,6 +2,11 @@
 
 export const REVISION_5_CHANGES = {
   // The kernel and consensus.
+  headersAfterOpen: {
+    revision: 5,
+    modules: ["kernel"],
+    without: "On an idle chain, the proof of an unencrypted transaction waits for the heartbeat if the next leader is down.",
+  },
   keysAreNoPayees: {
     revision: 5,
     modules: ["rekey"],

@@ -76,8 +76,8 @@ export type ReplicaInput =
   | { readonly type: "boundary"; readonly from: Sender; readonly proof: BoundaryProof }
   /** Inclusion lists, shares, seeds, disputes. */
   | { readonly type: "sealing"; readonly from: Sender; readonly message: SealingMessage }
-  /** CL32: a client of this or of another node wants a proof of the state after `height`. */
-  | { readonly type: "headerRequest"; readonly from: Sender; readonly height: Height }
+  /** CL32: a client of this or of another node wants a proof of the state after `height`. `isAwaited`: ours waits for it. */
+  | { readonly type: "headerRequest"; readonly from: Sender; readonly height: Height; readonly isAwaited?: true }
   /** SP15: the results of a `findSeeds` effect. */
   | { readonly type: "seedsFound"; readonly blockHash: BlockHash; readonly found: readonly FoundSeed[] }
   /** From a builder, for a block that we may be about to propose. */

@@ -203,7 +203,7 @@ function newestOnly(input: ReplicaInput): string | undefined {
   if (input.type === "peerStatus") return `status ${input.peer}`;
   if (input.type === "validatorLinks") return "links";
   if (input.type === "signaturesRequest") return `signaturesRequest ${input.by}`;
-  if (input.type === "headerRequest") return `header ${input.from.type === "self" ? "" : input.from.peer}`;
+  if (input.type === "headerRequest") return `header ${input.from.type === "self" ? input.isAwaited : input.from.peer}`;
   return input.type === "signatures" && input.from.type !== "self" ? `signatures ${input.from.peer}` : undefined;
 }
 

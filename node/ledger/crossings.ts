@@ -7,6 +7,7 @@ import type { BuilderAccess } from "../builder/interface.ts";
 import type { ReadsEnd } from "../history/thread/reads.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import type { EngineCore } from "../rpc/engine_core.ts";
+import type { HeaderListener } from "../rpc/readers/certified_accounts.ts";
 import type { BlockingEnd } from "../threads/calls.ts";
 import type { Crossings, Shared } from "../threads/stubs.ts";
 import type { ClientCalls } from "./client_calls.ts";
@@ -36,7 +37,7 @@ export interface Opened {
 export interface EngineEnd {
   onReplies(replies: readonly SentReply[]): void;
   onProofsVerified(): void;
-  onHeaderWanted(height: Height): void;
+  onHeaderWanted: HeaderListener;
   /** Of the snapshot that is being restored. */
   chunkAt(index: number): Uint8Array;
 }

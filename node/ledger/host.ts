@@ -29,6 +29,7 @@ import type { OrderLinks } from "../orders/order_links.ts";
 import type { NodeCore } from "../rpc/core.ts";
 import type { EngineCore } from "../rpc/engine_core.ts";
 import { createNodeCore } from "../rpc/node_core.ts";
+import type { HeaderListener } from "../rpc/readers/certified_accounts.ts";
 import { startRpc } from "../rpc/setup.ts";
 import { type Cleanup, runCleanups } from "../shutdown.ts";
 import { FeePlans } from "./fee_plans.ts";
@@ -37,7 +38,7 @@ import type { ChainAccess, LedgerFacts, LedgerHost, LedgerOptions, ModuleProtoco
 export interface HostOptions extends LedgerOptions {
   readonly onProofsVerified: () => void;
   /** CL32: somebody reads the certified state while the ledger is at this height. */
-  readonly onHeaderWanted: (height: Height) => void;
+  readonly onHeaderWanted: HeaderListener;
   readonly beforeRequest?: () => void;
   /** HK4: where the history thread reads the store, if that is on another thread than this one. */
   readonly storeEnd?: ReadsEnd;

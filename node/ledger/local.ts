@@ -18,7 +18,7 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
     {
       ...options,
       onProofsVerified: () => submit?.({ type: "proofsVerified" }),
-      onHeaderWanted: (height) => submit?.({ type: "headerRequest", from: { type: "self" }, height }),
+      onHeaderWanted: (height, how) => submit?.({ type: "headerRequest", from: { type: "self" }, height, ...how }),
       fail: failed.resolve,
     },
     own,

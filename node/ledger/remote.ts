@@ -51,7 +51,7 @@ export async function startLedger(options: LedgerOptions, cleanups: Cleanup[]): 
       }
     },
     onProofsVerified: () => submit?.({ type: "proofsVerified" }),
-    onHeaderWanted: (height) => submit?.({ type: "headerRequest", from: { type: "self" }, height }),
+    onHeaderWanted: (height, how) => submit?.({ type: "headerRequest", from: { type: "self" }, height, ...how }),
     chunkAt: (index) => bytesOfChunk(restored[index] as Chunk),
   };
   const opened = (await calls.ask(OPEN, [share(calls, "engine", engine, ENGINE_END)])) as Opened;

@@ -45,8 +45,9 @@ export interface ServiceContext {
   /** Undefined until a header names a state that this process has executed. FF14: pass the input of a route with the parameter `fast`;
    *  without it, this is the newest state under a commit certificate. */
   readonly certified: (choice?: FastChoice) => CertifiedState | undefined;
-  /** CL31: a client waits for a proof, so `certified` should follow execution closely for a while. */
-  readonly noteProofAwaited?: (() => void) | undefined;
+  /** CL31: a client waits for a proof, so `certified` should follow execution closely for a while. CL32: a missing state asks
+   *  for a header. */
+  readonly noteProofAwaited?: ((wait: { readonly isMissing: boolean }) => void) | undefined;
   /** For a module with a `legacy` placement: its activation in the node's configuration, if any. */
   readonly configured: Activation | undefined;
   readonly dataDirectory: string;

@@ -34,10 +34,14 @@ export interface Leading {
 export interface HeaderRequests {
   /** The last executed block with sealed transactions, from `requestedHeaders` on. */
   sealedHeight: Height;
+  /** The same for transactions of any kind. */
+  contentHeight: Height;
   /** The highest request of anybody. */
   wantedHeight: Height;
-  /** The highest request that the validators must learn from us. */
-  toSendHeight: Height;
+  /** The same without those of our own readers that do not wait. Only these requests count for open transactions. */
+  awaitedHeight: Height;
+  /** The highest of each that the validators must learn from us. */
+  readonly toSend: { wantedHeight: Height; awaitedHeight: Height };
   sentHeight: Height;
   /** When the chain counts as quiet, unless another block is executed before. */
   quietAtMs: number;

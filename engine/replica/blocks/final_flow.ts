@@ -22,7 +22,7 @@ import { advanceDuties } from "../sealing/duty_flow.ts";
 import { dropLateMessages, dropReplacedKey, poolEarlyMessages, submitDueMessage } from "../sealing/keygen_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 import { keyIdAt } from "../sealing/sealing.ts";
-import { QUIET_MS } from "./awaited_header.ts";
+import { noteRequestable } from "./awaited_header.ts";
 import { seekBlocks, takeServed } from "./block_flow.ts";
 import { noteContent, offerToBodies, settleAwaiting, storeBody } from "./body_flow.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
@@ -260,8 +260,7 @@ function finish(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   const { sealedCount, executedHeight } = next.header;
   // CL32: the senders of sealed transactions may want proofs of their results. Earlier revisions assume that they do.
   const changes = sealedCount > 0 ? context.application.query("changesAt", executedHeight) : undefined;
-  if (changes?.requestedHeaders === true) context.blocks.headerRequests.sealedHeight = next.header.height;
-  context.blocks.headerRequests.quietAtMs = context.nowMs + QUIET_MS;
+  noteRequestable(context, next.header);
   const isProofDue = changes?.headersAfterSealed === true && !changes.requestedHeaders;
   const isOwnStateKept = changes?.oneHeaderAfterSealed === true && !applied.isHeaderRequested;
   const named = isOwnStateKept ? next.header.height : Height.next(next.header.height);

@@ -26,8 +26,9 @@ export function createProofWaits({ certified, noteProofAwaited }: Pick<ServiceCo
   return {
     wait(wanted) {
       const { waitMs, signal } = wanted;
-      noteProofAwaited?.();
-      if (isCertified(wanted) || signal.aborted || waiting.size >= PROOF_WAITS_MAX) return undefined;
+      const isMissing = !isCertified(wanted);
+      noteProofAwaited?.({ isMissing });
+      if (!isMissing || signal.aborted || waiting.size >= PROOF_WAITS_MAX) return undefined;
       return new Promise((resolve) => {
         const finish = (): void => {
           waiting.delete(finish);
@@ -42,6 +43,8 @@ export function createProofWaits({ certified, noteProofAwaited }: Pick<ServiceCo
     },
     noteFinal() {
       for (const [finish, wanted] of waiting) if (isCertified(wanted)) finish();
+      // The new block may have named a state that this node has not kept.
+      if (waiting.size > 0) noteProofAwaited?.({ isMissing: true });
     },
     stop() {
       for (const finish of waiting.keys()) finish();

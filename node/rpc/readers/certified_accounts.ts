@@ -8,6 +8,7 @@
  *
  *  CL32: a read of the certified state asks for a header. Only one follows a sealed block. So consecutive states are frozen from that
  *  block on, until one of them is certified. Where that was not done, during a rest or a replay, the state is frozen before a small block.
+ *  After open transactions only a reader that waits asks, and the state is frozen only before an empty block.
  *
  *  FF14: with fast finality few headers have a CC, so the newest state under one is kept too. Under load those headers name multiples of
  *  16, which are frozen as they are executed. A Byzantine leader can make them name a later height, so after a miss the next few are
@@ -31,6 +32,8 @@ interface NamedState {
   encoded?: CertifiedState;
 }
 
+export type HeaderListener = (height: Height, how?: { readonly isAwaited: true }) => void;
+
 export interface CertifiedAccounts {
   /** Undefined until a header names a state after startup, which takes a block or two on a live chain. */
   readonly latest: NamedState | undefined;
@@ -38,10 +41,10 @@ export interface CertifiedAccounts {
   readonly encoded: (choice?: FastChoice) => CertifiedState | undefined;
   /** SP14: true while frozen states keep being missed, or clients wait for proofs. Every block then needs its own certificate. */
   readonly isStale: () => boolean;
-  /** CL31: a client waits for a proof. */
-  readonly noteAwaited: () => void;
-  /** CL32: `listener` gets the executed height at the first call of `encoded` after each block. */
-  readonly onRead: (listener: (height: Height) => void) => void;
+  /** CL31: a client waits for a proof. `isMissing`: its state is not certified yet. */
+  readonly noteAwaited: (wait: { readonly isMissing: boolean }) => void;
+  /** CL32: `listener` gets the executed height at the first call of `encoded` after each block, and at the first wait for a missing state. */
+  readonly onRead: (listener: HeaderListener) => void;
   /** Call before the ledger executes a block, also in a replay. */
   noteNext(block: Pick<BlockHeader, "height" | "transactionCount" | "sealedCount">): void;
   /** Call while the ledger stands at `height`. */
@@ -77,13 +80,15 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
   let run = { fromHeight: 0, toHeight: 0 };
   let finalHeight = 0;
   let sealedHeight = 0;
-  /** The last sealed block that the ledger has begun, and how many more states may be frozen for it despite a rest. */
-  let owed = { height: 0, freezes: 0 };
+  /** The last block with transactions and the last sealed one that the ledger has begun, and how many more states may be frozen for them
+   *  despite a rest. */
+  let owed = { height: 0, sealedHeight: 0, freezes: 0 };
   let misses = 0;
   let awaitedBlocks = 0;
   /** The executed height, until a read has reported it. */
   let unreportedHeight: Height | undefined;
-  let reportRead = (_height: Height): void => undefined;
+  let unawaitedHeight: Height | undefined;
+  let reportRead: HeaderListener = () => undefined;
   const restsUntilMs = { candidates: 0, multiples: 0 };
   const isStale = (): boolean => misses >= STALE_MISSES || awaitedBlocks > 0;
 
@@ -104,8 +109,11 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
     noteProven(height, nowMs) {
       if (height > finalHeight && candidates.at(-1)?.height !== height && candidates.length < PROVEN_HEIGHTS_APART) addCandidate(nowMs);
     },
-    noteAwaited() {
+    noteAwaited({ isMissing }) {
       awaitedBlocks = AWAITED_BLOCKS;
+      if (!isMissing || unawaitedHeight === undefined) return;
+      reportRead(unawaitedHeight, { isAwaited: true });
+      unawaitedHeight = undefined;
     },
     onRead(listener) {
       reportRead = listener;
@@ -125,15 +133,19 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
       return state.encoded;
     },
     noteNext({ height, transactionCount, sealedCount }) {
-      const isOwed = owed.freezes > 0 && (latest?.accounts.height ?? 0) < owed.height;
-      if (isOwed && transactionCount <= SMALL_BLOCK_TRANSACTIONS_MAX && candidates.at(-1)?.height !== height - 1) {
+      const certifiedHeight = latest?.accounts.height ?? 0;
+      const transactionsMax = certifiedHeight < owed.sealedHeight ? SMALL_BLOCK_TRANSACTIONS_MAX : 0;
+      const isOwed = owed.freezes > 0 && certifiedHeight < owed.height;
+      if (isOwed && transactionCount <= transactionsMax && candidates.at(-1)?.height !== height - 1) {
         candidates = [...candidates, freeze()].slice(-PROVEN_HEIGHTS_APART);
         owed.freezes--;
       }
-      if (sealedCount > 0) owed = { height, freezes: PROVEN_HEIGHTS_APART };
+      if (transactionCount > 0)
+        owed = { height, sealedHeight: sealedCount > 0 ? height : owed.sealedHeight, freezes: PROVEN_HEIGHTS_APART };
     },
     noteExecuted(height, nowMs) {
       unreportedHeight = height;
+      unawaitedHeight = height;
       if (height % ORDINARY_HEIGHTS_APART === 0 && nowMs >= restsUntilMs.multiples && isFast()) {
         const wasMissed = (committed?.accounts.height ?? 0) < run.fromHeight;
         run = { fromHeight: height, toHeight: wasMissed ? height + RUN_HEIGHTS_MAX - 1 : height };

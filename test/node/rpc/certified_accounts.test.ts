@@ -88,7 +88,7 @@ t.test("CL32: the first header that names a sealed block's state, or the next on
     execute(30, { names, transactionCount: 17 });
     t.same(latest(), [names, 4]);
     const count = frozen.length;
-    execute(40, { names });
+    execute(40, { names, transactionCount: 17 });
     t.equal(frozen.length, count, "and then one state at a time is frozen again");
   }
 });
@@ -110,6 +110,20 @@ t.test(
     }
   },
 );
+
+t.test("CL32: during a rest, an open block's state is kept before an empty block, and before no other", async (t) => {
+  const { execute, latest, frozen } = nodeOf(1_000_000);
+  execute(0);
+  for (const nowMs of [10, 20, 30]) execute(nowMs, { transactionCount: 1 });
+  execute(40);
+  t.same(
+    [latest(), frozen],
+    [
+      [4, 5],
+      [1, 4],
+    ],
+  );
+});
 
 t.test("CL32: a sealed block that was replayed at a start, is certified by the first header that names it", async (t) => {
   const { execute, latest } = nodeOf();

@@ -2,7 +2,8 @@
 
 import t from "tap";
 import { QUIET_MS, REQUEST_AHEAD_MAX } from "../../../../engine/replica/blocks/awaited_header.ts";
-import { REVISIONS } from "../../../../types/revisions.ts";
+import { LATEST_REVISION, REVISIONS } from "../../../../types/revisions.ts";
+import { createBuiltCluster } from "../../../support/built_cluster.ts";
 import { TEST_CONFIG } from "../../../support/cluster.ts";
 import { createSealedCluster } from "../../../support/sealed_cluster.ts";
 
@@ -33,9 +34,9 @@ t.test(
 );
 
 /** An idle chain right after a heartbeat, with an observer as node 4. */
-function startCluster(heartbeatMs = 3_000) {
+function startCluster(heartbeatMs = 3_000, revision = LATEST_REVISION) {
   const config = { consensus: { ...TEST_CONFIG.consensus, heartbeatMs, proofDelayMs: 150 } };
-  const cluster = createSealedCluster({ count: 4, observers: 1, seed: 1, delayMs: [4, 4], config });
+  const cluster = createBuiltCluster({ count: 4, observers: 1, seed: 1, revision, delayMs: [4, 4], config });
   cluster.generateKey();
   const [{ finalized }] = cluster.nodes;
   const { length } = finalized;
@@ -53,6 +54,16 @@ function startCluster(heartbeatMs = 3_000) {
     },
     ask(node: number, height: number, from = { type: "self" }): void {
       cluster.inject(cluster.nodes[node], { type: "headerRequest", from, height });
+      cluster.run({ forMs: 60 });
+    },
+    /** Returns the height of an open transaction's block. */
+    sendOpen(): number {
+      cluster.submit(0, cluster.transfer(0));
+      cluster.run({ forMs: 250 });
+      return finalized.findLast(({ header }) => header.transactionCount > 0).header.height;
+    },
+    wait(node: number, height: number): void {
+      cluster.inject(cluster.nodes[node], { type: "headerRequest", from: { type: "self" }, height, isAwaited: true });
       cluster.run({ forMs: 60 });
     },
     namedAfter: (height: number) => finalized.slice(height).map(({ header }) => header.executedHeight),
@@ -133,4 +144,41 @@ t.test("CL32: a request for a height far ahead makes no block by itself, and soo
   t.same(namedAfter(height), [height]);
   while (height <= length + REQUEST_AHEAD_MAX + 1) height = order();
   t.same(namedAfter(height), []);
+});
+
+t.test("CL32: an open block gets one header for a reader that waits at any node, and none for other reads", async (t) => {
+  for (const revision of [4, LATEST_REVISION]) {
+    const { sendOpen, ask, wait, namedAfter, hasTimedOut } = startCluster(3_000, revision);
+    for (const node of [0, 1, 2, 3, 4]) {
+      const height = sendOpen();
+      ask(node, height);
+      t.same(namedAfter(height), []);
+      wait(node, height);
+      t.same(namedAfter(height), [height]);
+      wait(node, height + 1);
+      t.same(namedAfter(height), [height]);
+    }
+    t.notOk(hasTimedOut());
+  }
+});
+
+t.test("CL32: a faulty validator tells one follower of a wait, that follower tells the leader, and nobody times out", async (t) => {
+  const { cluster, sendOpen, ask, namedAfter, hasTimedOut } = startCluster();
+  const height = sendOpen();
+  const { leader } = cluster.nodes[0].replica.status;
+  ask((leader + 1) % 4, height, cluster.senderOf(cluster.nodes[(leader + 2) % 4]));
+  cluster.run({ forMs: 1_000 });
+  t.same([namedAfter(height), hasTimedOut()], [[height], false]);
+});
+
+t.test("CL32: the leader ignores a wait for an open block, the others time out only from revision 5 on", async (t) => {
+  for (const revision of [4, LATEST_REVISION]) {
+    const { cluster, sendOpen, wait, namedAfter, hasTimedOut } = startCluster(3_000, revision);
+    const height = sendOpen();
+    const { leader } = cluster.nodes[0].replica.status;
+    cluster.filter = ({ to, kind }) => to !== leader || kind !== "headerRequest";
+    wait((leader + 1) % 4, height);
+    cluster.run({ forMs: 1_000 });
+    t.same([namedAfter(height), hasTimedOut()], revision === 4 ? [[], false] : [[height], true]);
+  }
 });
