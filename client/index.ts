@@ -102,6 +102,15 @@ export {
   transfer,
   voidPending,
 } from "./operations.ts";
+export { createRawLog } from "./raw_log/index.ts";
+export {
+  type Appended,
+  type RawLog,
+  type RawLogEntry,
+  RawLogError,
+  type RawLogFollowOptions,
+  type RawLogOptions,
+} from "./raw_log/interface.ts";
 export { type ProvenReceipt, verifyReceipt } from "./receipt_proof.ts";
 export type { AccountKey, ChangedKey, KeyChangeRequest, RekeyClient } from "./rekey/index.ts";
 export { type AccountChoice, type LapsedAccount, type Lease, type RentClient, type RentStatus, rent } from "./rent/index.ts";

@@ -118,6 +118,8 @@ export interface NodeLightClient extends LightClient {
   /** The header of a response that the caller has fetched, if it is certified and as recent as that of a balance must be. The caller checks its own
    *  proof against `executedRoot`. */
   verifyStateRoot(shown: CertifiedBlock): Promise<Proven<StateRoot>>;
+  /** Proves the header of a final block of any age. */
+  header(height: Height): Promise<Proven<Height>>;
   /** The validator set of an epoch, also of one that has ended. Those before the client's checkpoint are refused. */
   validatorsAt(epoch: Epoch): ReturnType<LightClient["trustOf"]>;
 }
@@ -159,6 +161,7 @@ export function createNodeLightClient(options: LightClientOptions, knowledge: Ch
 
   return {
     block: chain.block,
+    header: chain.header,
     trustOf: chain.trustOf,
     ...createTransactionProofs(rpc, chain),
     verifyBalance,
@@ -244,16 +247,16 @@ async function awaitHeight<Value>(
 }
 
 /** Asks again while the certificate of the newest block is not shown yet. */
-export async function awaitHead<Head extends BlockHeader | Proven<Height>>(ask: () => Promise<Head>): Promise<Head> {
+export async function awaitHead<Head extends BlockHeader | Proven<unknown>>(ask: () => Promise<Head>): Promise<Head> {
   for (let count = 1; ; count++) {
     const head = await ask();
-    const reported: BlockHeader | Proven<Height> = head;
+    const reported: BlockHeader | Proven<unknown> = head;
     if (!("reason" in reported) || reported.reason !== "notCertified" || count === HEAD_RETRIES.countMax) return head;
     await new Promise((resolve) => setTimeout(resolve, HEAD_RETRIES.pauseMs));
   }
 }
 
-interface Chain extends Pick<LightClient, "block" | "trustOf"> {
+interface Chain extends Pick<NodeLightClient, "block" | "header" | "trustOf"> {
   learn(): Promise<Learned | Refusal>;
   /** The verified header of the node's newest block. */
   headHeader(): Promise<BlockHeader | Refusal>;
@@ -298,6 +301,10 @@ function createChain(options: LightClientOptions & { readonly nowMs: () => numbe
     async headHeader() {
       const status = await rpc.status();
       return status.ok ? asAwaited(await headerAt(status.value.finalHeight)) : unanswered(status);
+    },
+    async header(height) {
+      const header = await headerAt(height);
+      return "ok" in header ? header : { ok: true, value: height, header };
     },
     async block(height) {
       const header = await headerAt(height);

@@ -24,7 +24,8 @@ interface Submission extends Signalled {
 }
 
 /** What the TransactionBatch encoding adds: a version, and an offset for each transaction. */
-const [VERSION_BYTES, OFFSET_BYTES] = [1, 4];
+export const VERSION_BYTES = 1;
+export const OFFSET_BYTES = 4;
 /** What the header `Retry-After` of a node's 503 says if the refusal names no time. */
 const RETRY_AFTER_MS = 1_000;
 /** Browsers have no end of the turn without a timer's delay, so they gather what is submitted before the next microtask. */

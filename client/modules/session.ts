@@ -87,16 +87,9 @@ const DEADLINE_MS_MAX = 2 ** 31 - 1;
 export function createSession(given: ClientOptions, barrier: Barrier = () => Promise.resolve(fail("noAccount"))): Session {
   // A misspelt `chainId` would otherwise switch verification off.
   checkKeys(given, OPTION_KEYS, "createClient({ url, account })");
-  const { deadlineMs = SEND_DEADLINE_MS, requestDeadlineMs = REQUEST_DEADLINE_MS } = given;
-  for (const [name, ms] of Object.entries({ deadlineMs, requestDeadlineMs }))
-    if (typeof ms !== "number" || !(ms > 0 && ms <= DEADLINE_MS_MAX))
-      throw inputError(`\`${name}\` must be a number of ms above 0, not ${show(ms)}.`);
+  const { urls, chainId, deadlineMs, requestDeadlineMs } = connectionOf(given);
   for (const name of ["orderLinks", "joinOrders"] as const)
     if (typeof (given[name] ?? false) !== "boolean") throw inputError(`\`${name}\` must be true or false, not ${show(given[name])}.`);
-  const urls = [given.url ?? given.urls ?? DEFAULT_URL].flat();
-  if (urls.length === 0 || !urls.every((url) => typeof url === "string"))
-    throw inputError(`\`url\` must be a string such as "${DEFAULT_URL}", or a list of at least one.`);
-  const chainId = given.chainId === undefined ? undefined : idOf<ChainId>(given.chainId, "chainId");
   const options = { ...given, deadlineMs, requestDeadlineMs };
   const connected: Node[] = [];
   const nodes = createNodes({ ...options, urls, chainId, onConnected: (node) => connected.push(node) });
@@ -111,6 +104,24 @@ export function createSession(given: ClientOptions, barrier: Barrier = () => Pro
     seen,
     barrier,
   };
+}
+
+/** The nodes, the chain and the deadlines, with their defaults. Throws ClientError "badInput". */
+export function connectionOf(given: Pick<ClientOptions, "url" | "urls" | "chainId" | "deadlineMs" | "requestDeadlineMs">): {
+  readonly urls: readonly string[];
+  readonly chainId: ChainId | undefined;
+  readonly deadlineMs: number;
+  readonly requestDeadlineMs: number;
+} {
+  const { deadlineMs = SEND_DEADLINE_MS, requestDeadlineMs = REQUEST_DEADLINE_MS } = given;
+  for (const [name, ms] of Object.entries({ deadlineMs, requestDeadlineMs }))
+    if (typeof ms !== "number" || !(ms > 0 && ms <= DEADLINE_MS_MAX))
+      throw inputError(`\`${name}\` must be a number of ms above 0, not ${show(ms)}.`);
+  const urls = [given.url ?? given.urls ?? DEFAULT_URL].flat();
+  if (urls.length === 0 || !urls.every((url) => typeof url === "string"))
+    throw inputError(`\`url\` must be a string such as "${DEFAULT_URL}", or a list of at least one.`);
+  const chainId = given.chainId === undefined ? undefined : idOf<ChainId>(given.chainId, "chainId");
+  return { urls, chainId, deadlineMs, requestDeadlineMs };
 }
 
 /** Throws ClientError "badInput". */

@@ -71,7 +71,7 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
       }
       const warm = { ...plan.warm, pairs, say, signal };
       if (only.includes(WARM_ORDERS)) rows.push(...(await compareWarmOrders({ ours: own, theirs: other }, warm)));
-      if (only.includes(WARM_PAYLOADS)) rows.push(await compareWarmPayloads({ ours: own, theirs: other }, warm));
+      if (only.includes(WARM_PAYLOADS)) rows.push(...(await compareWarmPayloads({ ours: own, theirs: other }, warm)));
       if (only.includes(ENCRYPTION_ROW.name)) rows.push(await compareEncryption({ ours: own, theirs: other }, { pairs, say }));
       if (only.includes(PERPETUALS_ROW.name)) rows.push(await comparePerpetuals({ ours: own, theirs: other }, { pairs }));
       for (const row of SIGNERS_ROWS.filter(({ name }) => only.includes(name))) {

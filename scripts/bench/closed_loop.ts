@@ -16,6 +16,8 @@ export interface ClosedLoopOptions {
   readonly intervalMs: number;
   /** `spare` is the client's last batch, which may be overwritten. */
   readonly batch: (validator: number, spare: Uint8Array | undefined) => Uint8Array;
+  /** Takes the place of `batch` and its requests. It resolves with the height at which its batch was final. */
+  readonly send?: ((validator: number) => Promise<number>) | undefined;
   /** Ends all clients at once. */
   readonly signal: AbortSignal;
 }
@@ -59,14 +61,15 @@ export function startClosedLoop(options: ClosedLoopOptions): ClosedLoop {
   async function runClient(client: RpcClient, index: number): Promise<void> {
     const { validator, rpc } = targets[index % targets.length] as LoadTarget;
     let dueMs = performance.now() + (intervalMs * index) / count;
+    const post = async (bytes: Uint8Array): Promise<number> =>
+      finalHeightOf(client, rpc, await submit(client, { rpc, bytes, signal, onRetry: () => state.retried++ }));
     let bytes: Uint8Array | undefined;
     for (;;) {
       if (dueMs > performance.now()) await setTimeout(dueMs - performance.now());
       if (isStopping || signal.aborted) return;
-      bytes = options.batch(validator, bytes);
+      if (options.send === undefined) bytes = options.batch(validator, bytes);
       const sentMs = performance.now();
-      const hash = await submit(client, { rpc, bytes, signal, onRetry: () => state.retried++ });
-      const height = await finalHeightOf(client, rpc, hash);
+      const height = await (options.send?.(validator) ?? post(bytes as Uint8Array));
       state.latenciesMs.push(performance.now() - sentMs);
       dueMs = Math.max(dueMs + intervalMs, sentMs);
       if (height <= state.height) continue;

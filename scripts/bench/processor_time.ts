@@ -16,6 +16,7 @@ import { Height } from "../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import { type ClosedLoop, type FinalBlock, startClosedLoop } from "./closed_loop.ts";
 import { type MeasuredCluster, type MeasuredClusterPlan, withMeasuredCluster } from "./measured_cluster.ts";
+import { createPackedLoad, type PackedLoad } from "./packed_load.ts";
 import { type MeasuredWindow, processorFiguresOf } from "./processor_figures.ts";
 import type { Figure } from "./report.ts";
 import { readThreadTimes, type ThreadUsage, usageBetween } from "./thread_times.ts";
@@ -25,6 +26,8 @@ export interface ProcessorPlan extends SignaturesChoice {
   readonly name: string;
   readonly about: string;
   readonly kind: "payloads" | "transfers" | "sealed";
+  /** Payloads go through `createRawLog`, and each counts as a transaction. */
+  readonly isPacked?: boolean;
   readonly operations: number;
   /** Open requests in the whole cluster, rounded up to the same number for each validator. */
   readonly requests: number;
@@ -42,6 +45,7 @@ export interface ProcessorRun extends Pick<MeasuredClusterPlan, "validators" | "
 }
 
 const KIB = 1_024;
+const PAYLOAD_BYTES = 512;
 const TRANSFERS = { kind: "transfers", operations: 1, requests: 32, requestBytes: 32 * KIB } as const;
 
 export const VIEWS_PLAN: ProcessorPlan = {
@@ -62,8 +66,19 @@ export const PAYLOADS_PLAN: ProcessorPlan = {
   requestBytes: 124 * KIB,
 };
 
+export const PACKS_PLAN: ProcessorPlan = {
+  ...PAYLOADS_PLAN,
+  name: "cpu-packs",
+  about: "payloads of 512 bytes, packed and proven by append()",
+  isPacked: true,
+  requests: 128,
+  // As many payloads as fill one pack.
+  requestBytes: 253 * PAYLOAD_BYTES,
+};
+
 export const PROCESSOR_PLANS: readonly ProcessorPlan[] = [
   PAYLOADS_PLAN,
+  PACKS_PLAN,
   { name: "cpu-transfers", about: "signed transfers", ...TRANSFERS },
   { name: "cpu-shared", about: "signed transfers with shared signature checks", ...TRANSFERS, signatures: "shared" },
   { name: "cpu-operations", about: "transactions of 64 transfers", ...TRANSFERS, operations: 64, requestBytes: 124 * KIB },
@@ -103,6 +118,8 @@ export async function createProcessorLoad(plan: ProcessorPlan, cluster: Measured
   let batchesPerMs = 0;
   const finalHeight = (): number => Math.max(heightBefore, latest?.height ?? 0);
   const stock = createStock(await sourceOf(plan, cluster, finalHeight), { lanes, requestBytes: plan.requestBytes });
+  const batch = { payloadBytes: PAYLOAD_BYTES, count: plan.requestBytes / PAYLOAD_BYTES };
+  const packed = plan.isPacked === true ? createPackedLoad(cluster, batch) : undefined;
   const clients = Math.ceil(plan.requests / lanes);
   const intervalMs = plan.rate === undefined ? 0 : (1_000 * clients * lanes) / plan.rate;
   const isSigned = plan.kind !== "payloads";
@@ -110,7 +127,7 @@ export async function createProcessorLoad(plan: ProcessorPlan, cluster: Measured
 
   function start(): ClosedLoop {
     heightBefore = finalHeight();
-    latest = startClosedLoop({ targets: validators, clients, intervalMs, batch: stock.take, signal });
+    latest = startClosedLoop({ targets: validators, clients, intervalMs, batch: stock.take, send: packed?.send, signal });
     return latest;
   }
 
@@ -131,7 +148,7 @@ export async function createProcessorLoad(plan: ProcessorPlan, cluster: Measured
       if (isSigned) await stock.fill(AHEAD_FACTOR * batchesPerMs * Math.min(LEAD_IN_MS + ms, AHEAD_MS_MAX), signal);
       const loop = start();
       await loop.pause(LEAD_IN_MS);
-      return { ...(await measureWindow(cluster, { loop, signed: () => (isSigned ? stock.madeOnDemand : 0), ms })), isPaced };
+      return { ...(await measureWindow(cluster, { loop, signed: () => (isSigned ? stock.madeOnDemand : 0), ms, packed })), isPaced };
     },
   };
 }
@@ -161,7 +178,7 @@ export function createStock(source: TransactionSource, { lanes, requestBytes }: 
 }
 
 async function sourceOf(plan: ProcessorPlan, cluster: MeasuredCluster, finalHeight: () => number): Promise<TransactionSource> {
-  if (plan.kind === "payloads") return createPayloadSource({ runSeed: new Uint8Array(randomBytes(16)), payloadBytes: 512 });
+  if (plan.kind === "payloads") return createPayloadSource({ runSeed: new Uint8Array(randomBytes(16)), payloadBytes: PAYLOAD_BYTES });
   const { genesis, accounts } = cluster.files;
   const shared = { chainId: chainIdOf(genesis), lanes: cluster.validators.length, operationsPerTransaction: plan.operations };
   if (plan.kind === "transfers") return createTransferSource({ ...shared, accounts });
@@ -181,7 +198,12 @@ async function sourceOf(plan: ProcessorPlan, cluster: MeasuredCluster, finalHeig
 
 async function measureWindow(
   { validators }: MeasuredCluster,
-  { loop, signed, ms }: { readonly loop: ClosedLoop; readonly signed: () => number; readonly ms: number },
+  {
+    loop,
+    signed,
+    ms,
+    packed,
+  }: { readonly loop: ClosedLoop; readonly signed: () => number; readonly ms: number; readonly packed: PackedLoad | undefined },
 ): Promise<Omit<MeasuredWindow, "isPaced">> {
   const sample = async () => ({
     block: await loop.nextBlock(),
@@ -205,7 +227,7 @@ async function measureWindow(
   const collections = last.collections - first.collections;
   return {
     ms: last.atMs - first.atMs,
-    transactions: blocks.reduce((sum, block) => sum + block.transactionCount + block.sealedCount, 0),
+    transactions: blocks.reduce((sum, block) => sum + (packed?.countAt(block.height) ?? block.transactionCount + block.sealedCount), 0),
     views: (blocks.at(-1)?.view ?? 0) - (before?.view ?? 0),
     latenciesMs: loop.latenciesMs.slice(first.batches, last.batches),
     retried: last.retried - first.retried,

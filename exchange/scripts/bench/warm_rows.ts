@@ -5,7 +5,7 @@ import type { Checkout } from "../../../scripts/bench/checkout.ts";
 import type { ComparedRow, Row } from "../../../scripts/bench/comparison.ts";
 import type { MeasuredCluster } from "../../../scripts/bench/measured_cluster.ts";
 import { processorFiguresOf } from "../../../scripts/bench/processor_figures.ts";
-import { createProcessorLoad, PAYLOADS_PLAN } from "../../../scripts/bench/processor_time.ts";
+import { createProcessorLoad, PACKS_PLAN, PAYLOADS_PLAN, type ProcessorPlan } from "../../../scripts/bench/processor_time.ts";
 import type { Figure } from "../../../scripts/bench/report.ts";
 import { compareWarm, type WarmPairsPlan, type WarmSide } from "../../../scripts/bench/warm_pairs.ts";
 import { runStep, type Target, targetOf, warmUpStep } from "./orders/measure.ts";
@@ -42,16 +42,23 @@ export const WARM_STEPS: Readonly<Record<string, readonly StepFigure[]>> = {
 
 const named = (wanted: string) => (figures: readonly Figure[]) => figures.find(({ name }) => name === wanted)?.value;
 
-const PAYLOADS_ROW: Row<readonly Figure[]> = {
+const payloadsRowOf = (about: string, floor: number): Row<readonly Figure[]> => ({
   name: WARM_PAYLOADS,
-  about: `${PAYLOADS_PLAN.about} in a closed loop`,
+  about,
   args: [],
   figures: [
-    { name: "a validator's µs for a payload", note: "to 0.6.0: ≤ 0.7", read: named("a transaction, one validator") },
+    { name: "payloads/s", note: `to 0.7.0: ≥ ${floor}`, read: named("final, on shared cores") },
+    { name: "a validator's µs for a payload", read: named("a transaction, one validator") },
     { name: "of those, main thread", read: named("a transaction, main thread") },
-    { name: "payloads/s", read: named("final, on shared cores") },
+    { name: "the clients' µs for a payload", read: named("a transaction, generator") },
   ],
-};
+});
+
+/** Each row with the load of this checkout. The other side always gets separate payloads. */
+const PAYLOAD_ROWS = [
+  [payloadsRowOf(`separate ${PAYLOADS_PLAN.about} in a closed loop`, 1.15), PAYLOADS_PLAN],
+  [payloadsRowOf(`${PACKS_PLAN.about}, against separate ones`, 2.5), PACKS_PLAN],
+] as const;
 
 export function compareWarmOrders(checkouts: Both<Checkout>, plan: WarmRowsPlan): Promise<ComparedRow[]> {
   const { signal, wanted } = plan;
@@ -82,9 +89,9 @@ export function compareWarmOrders(checkouts: Both<Checkout>, plan: WarmRowsPlan)
   return withTarget(checkouts.theirs, (theirs) => withTarget(checkouts.ours, (ours) => compareSteps({ ours, theirs })));
 }
 
-export function compareWarmPayloads(checkouts: Both<Checkout>, plan: WarmRowsPlan): Promise<ComparedRow> {
-  async function sideOf(name: string, cluster: MeasuredCluster): Promise<WarmSide<readonly Figure[]>> {
-    const load = await createProcessorLoad(PAYLOADS_PLAN, cluster);
+export function compareWarmPayloads(checkouts: Both<Checkout>, plan: WarmRowsPlan): Promise<ComparedRow[]> {
+  async function sideOf(name: string, cluster: MeasuredCluster, of: ProcessorPlan): Promise<WarmSide<readonly Figure[]>> {
+    const load = await createProcessorLoad(of, cluster);
     return {
       name,
       warmUp: () => load.warmUp({ msMax: plan.warmUpMsMax, onEnd: () => undefined }),
@@ -92,15 +99,25 @@ export function compareWarmPayloads(checkouts: Both<Checkout>, plan: WarmRowsPla
     };
   }
 
-  async function withSide<Result>({ name, root }: Checkout, work: (side: WarmSide<readonly Figure[]>) => Promise<Result>): Promise<Result> {
+  async function withCluster<Result>({ name, root }: Checkout, work: (cluster: MeasuredCluster) => Promise<Result>): Promise<Result> {
     plan.signal.throwIfAborted();
     plan.say(`starting a cluster of ${name}`);
     const { withMeasuredCluster } = (await importFrom(
       root,
       "scripts/bench/measured_cluster.ts",
     )) as typeof import("../../../scripts/bench/measured_cluster.ts");
-    return withMeasuredCluster({ validators: 4, application: "null", accounts: 4 }, async (cluster) => work(await sideOf(name, cluster)));
+    return withMeasuredCluster({ validators: 4, application: "null", accounts: 4 }, work);
   }
 
-  return withSide(checkouts.theirs, (theirs) => withSide(checkouts.ours, (ours) => compareWarm(PAYLOADS_ROW, { ours, theirs }, plan)));
+  async function compareRows(clusters: Both<MeasuredCluster>): Promise<ComparedRow[]> {
+    const theirs = await sideOf(checkouts.theirs.name, clusters.theirs, PAYLOADS_PLAN);
+    const rows: ComparedRow[] = [];
+    for (const [row, of] of PAYLOAD_ROWS) {
+      plan.signal.throwIfAborted();
+      rows.push(await compareWarm(row, { ours: await sideOf(checkouts.ours.name, clusters.ours, of), theirs }, plan));
+    }
+    return rows;
+  }
+
+  return withCluster(checkouts.theirs, (theirs) => withCluster(checkouts.ours, (ours) => compareRows({ ours, theirs })));
 }
