@@ -6,6 +6,7 @@ import { type FeeQuote, feesRoute } from "../types/fees/routes.ts";
 import type { AccountId, BundleId, Epoch, Height, TransactionHash } from "../types/ids.ts";
 import { boundariesRoute } from "../types/members/routes.ts";
 import { transactionBatchCodec } from "../types/message.ts";
+import { barrierRoute } from "../types/rpc/barrier.ts";
 import { beatenRoute } from "../types/rpc/beaten.ts";
 import { builderRoute, bundleRoute, submitBundleRoute } from "../types/rpc/bundles.ts";
 import { accountRoute, blockRoute, certificateRoute, genesisRoute } from "../types/rpc/chain.ts";
@@ -101,6 +102,8 @@ export interface Rpc {
   certificate(height: Height, options?: CallOptions): Promise<Answer<CertifiedBlock>>;
   /** The encoded proofs of the ends of epochs, from this epoch on. `createLightClient` verifies them. */
   boundaries(from: Epoch, options?: CallOptions): Promise<Answer<readonly Uint8Array[]>>;
+  /** CL75: a height that includes every block that was final at the call, if this validator is honest. */
+  barrier(options?: CallOptions): Promise<Answer<ResponseOf<typeof barrierRoute>>>;
   /** A validator's proof that the block of its fast vote in this view was beaten, unverified. Fails with "notFound" if it has none. */
   beatenProof(query: ArgumentsOf<typeof beatenRoute>, options?: CallOptions): Promise<Answer<ResponseOf<typeof beatenRoute>>>;
   /** A block's transaction hashes in order, without those of a builder's bundle. */
@@ -164,6 +167,7 @@ export function createRpc(options: RpcOptions): Rpc {
     genesis: ({ signal } = {}) => call(genesisRoute, {}, { read: readGenesis, signal }),
     certificate: (height, { signal } = {}) => call(certificateRoute, { height, fast: 1 }, { read: certifiedBlockOf, signal }),
     boundaries: (from, { signal } = {}) => call(boundariesRoute, { from }, { read: (json) => boundaries.read(json)?.boundaries, signal }),
+    barrier: ({ signal } = {}) => call(barrierRoute, {}, { signal }),
     beatenProof: (query, { signal } = {}) => call(beatenRoute, query, { signal }),
     blockTransactions: (height, { signal } = {}) => call(blockRoute, { heightOrHash: String(height) }, { read: transactionsOf, signal }),
     transactionBytes: (hash, { signal } = {}) =>

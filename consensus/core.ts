@@ -74,6 +74,14 @@ class Core implements Consensus {
     return this.#machine.hasEnded;
   }
 
+  get finalizingHeight(): Height | undefined {
+    const { records, tree } = this.#machine;
+    if (!canSign(this.#machine)) return undefined;
+    let height: number = tree.root.height;
+    for (const record of records.all()) height = Math.max(height, record.committedHeight, record.isVoteFast ? record.votedHeight : 0);
+    return Height.of(height);
+  }
+
   get finalCertificate(): Consensus["finalCertificate"] {
     return this.#machine.finalCertificate;
   }

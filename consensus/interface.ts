@@ -306,6 +306,9 @@ export interface Consensus {
   readonly hasPostponedCheck: boolean;
   /** The closing block is final, and the core takes no more input (E6). */
   readonly hasEnded: boolean;
+  /** The highest block that is final here, or has our commit vote or fast vote. Undefined while we may not sign, since our records may
+   *  then lack a vote (CL75). */
+  readonly finalizingHeight: Height | undefined;
   /** The CC or FC of the last proven block; undefined at the start of an epoch. */
   readonly finalCertificate: Certificate | undefined;
   /** The certificate by which we entered `view`, unless that view is final. A CC is replaced by its QC if we hold that, since a child block

@@ -25,6 +25,7 @@ import type { Message } from "../types/message.ts";
 import type { PeerStatus } from "../types/sync/sync.ts";
 import { attestationCodec } from "../types/transactions/attestation.ts";
 import { batchCodec, encodeBatch } from "../types/transactions/batch.ts";
+import { barrierRequestCodec, barrierResponseCodec } from "../types/votes/barrier.ts";
 import { isFastKind } from "../types/votes/fast_finality.ts";
 import { heldSignaturesCodec } from "../types/votes/held_signatures.ts";
 import { certificateCodec, signedVoteCodec } from "../types/votes/vote.ts";
@@ -68,6 +69,8 @@ export function topicOf(message: Message): "transactions" | "consensus" | undefi
     case "signatures":
     case "boundary":
     case "attestation":
+    case "barrierRequest":
+    case "barrierResponse":
     case "bid":
     case "list":
     case "shares":
@@ -150,6 +153,8 @@ const FRAME_BOUNDS: ReadonlyMap<number, number> = new Map([
   [9, 1 + boundaryCodec.bytesMax],
   [10, 1 + attestationCodec.bytesMax],
   [11, 1 + headerRequestCodec.bytesMax],
+  [12, 1 + barrierRequestCodec.bytesMax],
+  [13, 1 + barrierResponseCodec.bytesMax],
   [CONTROL_STATUS, 1 + linkStatusCodec.bytesMax],
   [CONTROL_PING, 1 + TOKEN_BYTES],
   [CONTROL_PONG, 1 + TOKEN_BYTES],

@@ -38,7 +38,8 @@ export function replicate<Result>(options: ReplicateOptions<Result>): Replica<Re
     },
     async barrier(how = {}) {
       checkKeys(how, ["signal"], "barrier({ signal })");
-      if (client.account === undefined) throw inputError("`barrier` needs a client with an `account`.");
+      if (client.account === undefined && !context.log.isOwn)
+        throw inputError("`barrier` needs a client with an `account`, or that of an embedded validator.");
       await withDeadline(how.signal, async (signal) => reader.reach(await barrierOf(context, signal), signal)).catch((error: unknown) => {
         ending.signal.throwIfAborted();
         throw new ReplicaError("unavailable", "The barrier did not complete, so the state may be stale.", {

@@ -36,7 +36,7 @@ export interface DigestOptions {
 }
 
 export interface ReplicateOptions<Result = unknown> {
-  /** Its nodes serve the entries. `submit` and `barrier` need its account. */
+  /** Its nodes serve the entries. `submit` needs its account, and so does `barrier` unless the node is an embedded validator. */
   readonly client: Client;
   /** The namespace. */
   readonly name: string;

@@ -187,6 +187,7 @@ export class ClusterRun {
     this.#signerFaults = beginSignerFaults(this.#cluster);
     this.#submitDue();
     this.#searchDue();
+    this.#beginBarriers();
   }
 
   /** Undefined unless the cluster must make progress under faults. */
@@ -328,6 +329,15 @@ export class ClusterRun {
     }
     const next = this.#searchers.nextDueUs;
     if (next !== undefined) scheduler.after(Math.max(1, next - nowUs), () => this.#searchDue());
+  }
+
+  /** CL75: a barrier's id is the time at which it began. */
+  #beginBarriers(): void {
+    const { barrierMs } = this.#scenario.protocol;
+    if (barrierMs === undefined) return;
+    const { scheduler, nodes } = this.#cluster;
+    for (const { index } of nodes) this.#cluster.inject(index, { type: "barrier", id: scheduler.nowUs });
+    scheduler.after(barrierMs * 1_000, () => this.#beginBarriers());
   }
 
   /** Picks honest validators that no fault removes permanently, in random order: either all of them, or enough for a quorum of any set. */

@@ -10,6 +10,7 @@ import { FRAME_BYTES_MAX } from "./limits.ts";
 import { decodeSealingMessage, encodeSealingMessage, isDecryptionKind, type SealingMessage } from "./sealing/decryption_message.ts";
 import { type Attestation, attestationCodec } from "./transactions/attestation.ts";
 import { transactionBatchCodec } from "./transactions/transaction_list.ts";
+import { type BarrierMessage, barrierRequestCodec, barrierResponseCodec } from "./votes/barrier.ts";
 import { type HeldSignatures, heldSignaturesCodec } from "./votes/held_signatures.ts";
 import { type Certificate, certificateCodec, type SignedVote, signedVoteCodec } from "./votes/vote.ts";
 
@@ -29,6 +30,8 @@ export type Message =
   | ({ readonly type: "attestation" } & Attestation)
   /** From any node towards the validators (CL32). */
   | ({ readonly type: "headerRequest" } & HeaderRequest)
+  /** Between validators only (CL75). */
+  | BarrierMessage
   /** Between validators only: inclusion lists, shares, seeds, disputes. */
   | SealingMessage;
 
@@ -50,6 +53,8 @@ const FRAME_TYPES = {
   boundary: 9,
   attestation: 10,
   headerRequest: 11,
+  barrierRequest: 12,
+  barrierResponse: 13,
 } as const;
 
 const NOTHING = new Uint8Array(0);
@@ -83,6 +88,10 @@ export function encodeMessage(message: Message): Uint8Array {
       return framed(FRAME_TYPES.attestation, attestationCodec.encode(message));
     case "headerRequest":
       return framed(FRAME_TYPES.headerRequest, headerRequestCodec.encode(message));
+    case "barrierRequest":
+      return framed(FRAME_TYPES.barrierRequest, barrierRequestCodec.encode(message));
+    case "barrierResponse":
+      return framed(FRAME_TYPES.barrierResponse, barrierResponseCodec.encode(message));
     case "list":
     case "shares":
     case "seeds":
@@ -147,6 +156,14 @@ export function decodeMessage(frame: Uint8Array): DecodedMessage {
     case FRAME_TYPES.headerRequest: {
       const decoded = headerRequestCodec.decode(inner);
       return decoded.ok ? { ok: true, message: { type: "headerRequest", ...decoded.value } } : decoded;
+    }
+    case FRAME_TYPES.barrierRequest: {
+      const decoded = barrierRequestCodec.decode(inner);
+      return decoded.ok ? { ok: true, message: { type: "barrierRequest", ...decoded.value } } : decoded;
+    }
+    case FRAME_TYPES.barrierResponse: {
+      const decoded = barrierResponseCodec.decode(inner);
+      return decoded.ok ? { ok: true, message: { type: "barrierResponse", ...decoded.value } } : decoded;
     }
     case FRAME_TYPES.sealing:
       return decodeSealingMessage(inner);

@@ -2,6 +2,11 @@
 
 export const REVISION_5_CHANGES = {
   // The kernel and consensus.
+  barriersWithoutBlocks: {
+    revision: 5,
+    modules: ["kernel"],
+    without: "A linearizable read at one's own validator needs an account, and waits for a block.",
+  },
   headersAfterOpen: {
     revision: 5,
     modules: ["kernel"],

@@ -18,6 +18,7 @@ import { createEarlyTimeout } from "./early_timeout.ts";
 import { createEmptyClaims } from "./empty_claims.ts";
 import { createEquivocatingLeader } from "./equivocating_leader.ts";
 import { createFalseFailures } from "./false_failures.ts";
+import { createFalseHeights } from "./false_heights.ts";
 import { createFastVoteAndTimeout } from "./fast_vote_and_timeout.ts";
 import { createForcedKeeps } from "./forced_keeps.ts";
 import { createForgedBatches } from "./forged_batches.ts";
@@ -117,6 +118,7 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   otherOpenings: createOtherOpenings,
   forgedBatches: createForgedBatches,
   toggledClaims: createToggledClaims,
+  falseHeights: createFalseHeights,
   wrongCommits: createWrongCommits,
   lyingChecker: createLyingChecker,
   silentChecker: createSilentChecker,

@@ -7,6 +7,7 @@ import { GENESIS_TIME_MS } from "../workload/fixture.ts";
 import { createAgreementChecker, createConflictChecker } from "./agreement.ts";
 import { createAncestryChecker } from "./ancestry.ts";
 import { createAttributionChecker, type Offence } from "./attribution.ts";
+import { createBarriersChecker } from "./barriers.ts";
 import { createBidsChecker } from "./bids.ts";
 import { createBlockTimeChecker } from "./block_time.ts";
 import { createBoundariesChecker } from "./boundaries.ts";
@@ -108,6 +109,7 @@ export function createCheckers({
       : []),
     ...(hasTimeForBids(scenario) && scenario.signers === undefined ? [createBuiltShareChecker()] : []),
     ...(scenario.members === undefined ? ofOneSet() : []),
+    ...(scenario.protocol.barrierMs === undefined ? [] : [createBarriersChecker(cluster, scenario)]),
     createDeltaStepsChecker(local),
     createPoolChecker(cluster, scenario),
     createFeesChecker(local, scenario),

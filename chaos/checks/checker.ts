@@ -20,6 +20,7 @@ export const INVARIANTS = [
   "blockTime",
   "oneVerdict",
   "stateRoots",
+  "barriers",
   "signedOnce",
   "premises",
   "recordBeforeSignature",

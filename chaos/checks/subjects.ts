@@ -43,6 +43,7 @@ export const SCOPES: Readonly<Record<Invariant, Scope>> = {
   blockTime: { subject: "final blocks" },
   oneVerdict: { subject: "validation results" },
   stateRoots: { subject: "state roots" },
+  barriers: { unit: "barriers", isRequired: () => true },
   signedOnce: { subject: "signatures" },
   premises: { subject: "signatures" },
   recordBeforeSignature: { subject: "signatures" },

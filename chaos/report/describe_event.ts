@@ -101,6 +101,8 @@ function describeAct(event: Act): string {
       return `has fixed the order of ${joined(event.blocks.map(({ blockHash, height }) => `height ${height} (block ${shortHash(blockHash)})`))}`;
     case "executed":
       return `has executed height ${event.height} (block ${shortHash(event.blockHash)}) before the check of its commit votes`;
+    case "barrier":
+      return `ends the barrier that began at ${event.beganUs} µs, with height ${event.height}`;
     case "keyLive":
       return `has the sealing key ${shortHash(event.key.keyId)}, live from height ${event.activationHeight} on${event.secretShare === undefined ? ", and no share of it" : ""}`;
     case "validated":
@@ -214,6 +216,10 @@ function describeMessage(message: WireMessage): string {
       return `an attestation of batch ${shortHash(message.batchId)}`;
     case "headerRequest":
       return `a request for a header that names height ${message.height}`;
+    case "barrierRequest":
+      return `the request of barrier ${message.id} in epoch ${message.epoch}`;
+    case "barrierResponse":
+      return `height ${message.height} for barrier ${message.id} in epoch ${message.epoch}`;
     case "signaturesRequest":
       return "a request for its own signatures (double-sign check)";
     case "signatures":

@@ -253,6 +253,7 @@ function entryOf(event: Exclude<TraceEvent, TraceEventOf<"sent" | "delivered">>,
       return entry("client", 0);
     case "ordered":
     case "executed":
+    case "barrier":
     case "certified":
     case "validated":
     case "saved":

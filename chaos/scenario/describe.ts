@@ -42,6 +42,7 @@ export function describeScenario(scenario: Scenario): string {
     ["snapshotBlocks", protocol.snapshotBlocks],
     ["syncMs", protocol.syncMs.join("-")],
     ...(protocol.ledgerMs === undefined ? [] : [["ledgerMs", protocol.ledgerMs.join("-")] as const]),
+    ...(protocol.barrierMs === undefined ? [] : [["barrierMs", protocol.barrierMs] as const]),
     ...(protocol.answerBytesMax === undefined ? [] : [["answerBytesMax", protocol.answerBytesMax] as const]),
     ...(protocol.newRulesFromHeight === undefined ? [] : [["newRulesFromHeight", protocol.newRulesFromHeight] as const]),
     ...(protocol.commonHeightsApart === undefined ? [] : [["commonHeightsApart", protocol.commonHeightsApart] as const]),

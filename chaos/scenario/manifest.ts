@@ -104,6 +104,8 @@ export interface Protocol {
   readonly syncMs: readonly [number, number];
   /** EL5: from a request to the ledger until its reply. Left out, the ledger replies within the step. */
   readonly ledgerMs?: readonly [number, number];
+  /** CL75: each node begins a barrier at this interval. Left out, none does. */
+  readonly barrierMs?: number | undefined;
   /** Size limit in bytes for the blocks of one catch-up response. Defaults to that of real nodes. A small limit makes responses end
    *  within a block. */
   readonly answerBytesMax?: number | undefined;

@@ -25,6 +25,8 @@ export const MESSAGE_KINDS = [
   "fastVote",
   "keep",
   "headerRequest",
+  "barrierRequest",
+  "barrierResponse",
 ] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 

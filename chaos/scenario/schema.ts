@@ -135,6 +135,7 @@ const protocolSchema = strict({
   snapshotBlocks: integer(1, 1_000_000).optional(),
   syncMs: durationRange(10_000).optional().describe("The time of one durable write. Default: 0.5ms..2ms."),
   ledgerMs: durationRange(10_000).optional().describe("The time until a ledger on its own thread replies. Default: no such thread."),
+  barrierMs: wholeDuration(1, 60_000).optional().describe("Each node begins a linearizable read at this interval. Default: never."),
   answerBytesMax: integer(1, RANGE_BYTES_MAX).optional(),
   newRulesFromHeight: integer(0, 1_000_000).optional(),
   commonHeightsApart: integer(2, 1_000_000).optional().describe("State sync: the heights between snapshots. Default: 4096."),

@@ -48,6 +48,7 @@ export const CHAOS_STRATEGIES = [
   "workForFollowers",
   "justInTime",
   "forcedKeeps",
+  "falseHeights",
   "scheduled",
 ] as const;
 

@@ -72,6 +72,7 @@ function observe(state: ValidatorState, event: Parameters<ValidatorCoverage["obs
       return state.count("startRefused");
     case "ordered":
     case "executed":
+    case "barrier":
     case "opened":
     case "validated":
     case "keyLive":

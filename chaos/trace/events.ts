@@ -143,6 +143,8 @@ export type TraceEvent =
     }
   /** SP14: the validator has executed a block that has no checked CC yet. */
   | { readonly type: "executed"; readonly atUs: number; readonly validator: number; readonly height: number; readonly blockHash: BlockHash }
+  /** CL75: the node claims that `height` includes every block that was final at `beganUs`. */
+  | { readonly type: "barrier"; readonly atUs: number; readonly validator: number; readonly beganUs: number; readonly height: number }
   /** FF13: the validator's validation result for a block with a transaction or a bid. */
   | ({ readonly type: "validated"; readonly atUs: number; readonly validator: number } & ValidatedBlock)
   /** The validator has decrypted the block's whole sealed lane. */

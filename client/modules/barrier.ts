@@ -1,13 +1,15 @@
 /** CL48: a barrier finds a height that includes every block that was final when it was called. It is an empty transaction, whose block
- *  cannot have been final before the transaction existed. */
+ *  cannot have been final before the transaction existed. CL76: the program's own validator finds one without a block. */
 
 import { toHex } from "../../types/bytes.ts";
 import type { Height } from "../../types/ids.ts";
+import { type BarrierOutcome, OWN_BARRIER } from "../../types/rpc/barrier.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { pause } from "../events.ts";
 import { transfer } from "../operations.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
 import type { OperationResult, TransactionOptions } from "./interface.ts";
+import type { Session } from "./session.ts";
 
 type BarrierResult = { readonly ok: true; readonly height: Height } | Failure;
 export type Barrier = (signal: AbortSignal | undefined) => Promise<BarrierResult>;
@@ -65,8 +67,24 @@ export function createBarrier(options: BarrierOptions): Barrier {
     });
 }
 
+/** Asks the program's own node first. Without an account there is no other way, so the node is asked until the deadline. */
+export function withOwnNode({ ownNode, signer, options }: Session, byTransaction: Barrier): Barrier {
+  if (ownNode === undefined) return byTransaction;
+  return async (signal = new AbortController().signal) => {
+    for (const endMs = performance.now() + options.deadlineMs; ; await pause(RETRY_MS, signal)) {
+      const outcome = (await ownNode.ask(OWN_BARRIER, undefined, signal)) as BarrierOutcome | undefined;
+      if (typeof outcome === "number") return { ok: true, height: outcome };
+      if (signal.aborted) return unanswered({ type: "aborted" });
+      if (signer !== undefined) return byTransaction(signal);
+      if (outcome === "notOffered")
+        return fail("noAccount", "A barrier needs an `account`, unless the node is an active validator of a chain at revision 5.");
+      if (performance.now() >= endMs) return fail("behind", "Too few validators have confirmed that the node has every final block.");
+    }
+  };
+}
+
 /** An empty transaction may run twice, so a new one follows a refusal, as when another program has taken the nonce. It is sealed if
- *  the chain can seal, since the proof of an open one waits for an idle chain's heartbeat (CL32). */
+ *  the chain can seal, since a node of release 0.7.0 proves an open one only with an idle chain's heartbeat (CL32). */
 async function sendEmpty({ send, deadlineMs }: BarrierOptions, signal: AbortSignal): Promise<BarrierResult> {
   for (const endMs = performance.now() + deadlineMs; ; await pause(RETRY_MS, signal)) {
     const result = await send([emptyOperation()], { prove: true, signal });

@@ -13,7 +13,7 @@ import type { PreparedTransaction } from "../open.ts";
 import { type ColdAmount, type ColdHoldings, type ColdOptions, cold, type ReviveOptions, revive } from "../rent/revival.ts";
 import type { FaucetReceipt } from "../testnet.ts";
 import { createAssetResolver, type ResolveAsset } from "./assets.ts";
-import { createBarrier } from "./barrier.ts";
+import { type Barrier, createBarrier, withOwnNode } from "./barrier.ts";
 import { inputError, orThrow, receiptOrThrow } from "./errors.ts";
 import type {
   ModuleClient,
@@ -52,8 +52,8 @@ export interface Client {
   send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<ProvableReceipt>;
   /** Submits a signed transaction again and waits for its result. It is executed at most once, however often it is submitted. */
   resume(transaction: PreparedTransaction | Uint8Array, options?: ResumeOptions): Promise<ProvableReceipt>;
-  /** Returns a proven height that includes every block that was final when it was called. Pass it to reads as `minHeight`. It costs the
-   *  fee of one empty transaction, which waiting callers share. */
+  /** Returns a height that includes every block that was final when it was called. Pass it to reads as `minHeight`. It costs the fee of
+   *  one empty transaction, which waiting callers share. The client of an embedded validator needs no transaction and no account. */
   barrier(options?: Pick<ReadOptions, "signal">): Promise<Height>;
   /** Yields events in order and without gaps, until the loop is left or `signal` aborts. They are one node's word.
    *  `ofModules` reads the types of events that not every chain has. */
@@ -97,9 +97,12 @@ export function createClientWith(
   adapt: (methods: Omit<Client, "use">) => Omit<Client, "use">,
   ownNode?: OwnNode,
 ): Client {
-  const session = { ...createSession(options, (signal) => barrier(signal)), ownNode };
+  // A proof needs a later block, which a transaction brings sooner than an idle chain's heartbeat (CL76).
+  const beforeProof: Barrier = (signal) => (session.signer === undefined ? barrier : byTransaction)(signal);
+  const session: Session = { ...createSession(options, beforeProof), ownNode };
   const transactions = withJoinedOrders(createTransactions(session), session);
-  const barrier = createBarrier({ send: transactions.send, deadlineMs: session.options.deadlineMs });
+  const byTransaction = createBarrier({ send: transactions.send, deadlineMs: session.options.deadlineMs });
+  const barrier = withOwnNode(session, byTransaction);
   const context = { session, transactions, resolveAsset: createAssetResolver(session) };
   const explained = { subject: "The transaction", resume: transactions.resume };
   const methods = adapt({

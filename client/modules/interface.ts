@@ -143,7 +143,7 @@ export interface ReadOptions {
 }
 
 export interface ProvenReadOptions extends ReadOptions {
-  /** Includes every block that was final when the call began, whoever wrote it. That takes a `barrier`, so the client needs an account. */
+  /** Includes every block that was final when the call began, whoever wrote it. That takes a `barrier`, and usually an account. */
   readonly linearizable?: boolean | undefined;
 }
 

@@ -20,6 +20,7 @@ import type { OpenPool } from "../mempool/open_pool.ts";
 import type { PrecheckCache } from "../mempool/precheck_cache.ts";
 import type { PriorityPool } from "../mempool/priority_pool.ts";
 import type { BacklogTracker } from "../mempool/waiting.ts";
+import type { Barriers } from "./barriers/interface.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import type { ParseTransaction } from "./blocks/bodies.ts";
 import type { FinalPosition } from "./blocks/execution.ts";
@@ -97,6 +98,7 @@ export interface Context {
   readonly urgent: PriorityPool;
   readonly backlog: BacklogTracker;
   readonly blocks: Blocks;
+  readonly barriers: Barriers;
   readonly republisher: Republisher;
   readonly consensus: Consensus;
   readonly isFinalityProven: (certificate: Certificate) => boolean;

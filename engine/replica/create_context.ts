@@ -136,6 +136,7 @@ function assemble(options: ReplicaOptions, given: Pick<Context, "feed" | "lease"
     }),
     requests: new Map(),
     hedges: new Map(),
+    barriers: { wantedId: undefined, round: undefined, requests: new Map() },
     nextRequestId: 1,
     armed: new Map(),
     outbox: createOutbox(),

@@ -2,6 +2,7 @@
 
 import { unreachable } from "../../types/assert.ts";
 import { acceptTransactions, republish } from "./admission.ts";
+import { acceptBarrierInput } from "./barriers/barrier_flow.ts";
 import { acceptBatch } from "./batch_admission.ts";
 import { acceptHeaderRequest, proveForHeader } from "./blocks/awaited_header.ts";
 import { fetchMissing } from "./blocks/body_flow.ts";
@@ -42,6 +43,10 @@ function accept(context: Context, input: ReplicaInput): void {
       return acceptSealing(context, input);
     case "headerRequest":
       return acceptHeaderRequest(context, input);
+    case "barrier":
+    case "barrierRequest":
+    case "barrierResponse":
+      return acceptBarrierInput(context, input);
     case "seedsFound":
       return onSeedsFound(context, input);
     case "proposal":
@@ -120,7 +125,8 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   else if (timer === "header") proveForHeader(context);
   else if (timer === "opening") onDecryptionTimer(context);
   // These only trigger a step; lists are sent, work is reported and a lease is released at the end of every step.
-  else if (timer === "lists" || timer === "overdue" || timer === "relay" || timer === "lease" || timer === "quiet") return;
+  else if (timer === "lists" || timer === "overdue" || timer === "relay" || timer === "lease" || timer === "quiet" || timer === "barrier")
+    return;
   else context.feed({ type: "timer", timer });
 }
 

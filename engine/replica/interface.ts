@@ -47,6 +47,7 @@ import type { CheckingContext } from "../mempool/shared_checks.ts";
 import type { OpenWaiting } from "../mempool/waiting.ts";
 import type { DecryptionStatus } from "../sealing/decryption/interface.ts";
 import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.ts";
+import type { BarrierEnded, BarrierInput } from "./barriers/interface.ts";
 import type { BodyQueries } from "./blocks/bodies.ts";
 import type { LeaseEffect, LeaseInput, LeaseStatus, RemoteBallot } from "./lease/interface.ts";
 import type { LedgerReply } from "./ledger/messages.ts";
@@ -103,6 +104,7 @@ export type ReplicaInput =
   /** E2: the Ed25519 public keys of all validators, present or next, with which a direct link works now. */
   | { readonly type: "validatorLinks"; readonly keys: readonly string[] }
   | { readonly type: "timer"; readonly timer: ReplicaTimer }
+  | BarrierInput
   | LeaseInput;
 
 /** Peers that already failed this request. */
@@ -176,7 +178,9 @@ export interface OrderedBlock {
   readonly transactionHashes: Sequence<TransactionHash> | undefined;
 }
 
-type DirectMessage = SealingMessage | Extract<Message, { readonly type: "proposal" | "headerRequest" }>;
+type DirectMessage =
+  | SealingMessage
+  | Extract<Message, { readonly type: "proposal" | "headerRequest" | "barrierRequest" | "barrierResponse" }>;
 export type ReplicaEffect =
   /** Sign with BLS, broadcast to all validators, then feed back as `signedVote`. */
   | ({ readonly type: "signVote"; readonly ballot: VotePayload; readonly isResend: boolean } & RemoteBallot)
@@ -188,6 +192,7 @@ export type ReplicaEffect =
       readonly justification: Justification;
     } & ProposalContents &
       RemoteBallot)
+  | BarrierEnded
   | LeaseEffect
   | { readonly type: "broadcastCertificate"; readonly certificate: Certificate; readonly except?: ReadonlySet<ValidatorIndex> }
   | { readonly type: "sendCertificate"; readonly to: ValidatorIndex; readonly certificate: Certificate }

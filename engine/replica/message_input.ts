@@ -27,6 +27,9 @@ export function inputOfMessage(from: Sender, message: ReplicaMessage): ReplicaIn
       return { type: "boundary", from, proof: message.proof };
     case "headerRequest":
       return { type: "headerRequest", from, height: message.height };
+    case "barrierRequest":
+    case "barrierResponse":
+      return { ...message, from };
     case "list":
     case "shares":
     case "seeds":

@@ -6,6 +6,7 @@ import type { ConsensusEffect, ConsensusInput } from "../../consensus/interface.
 import { assert, unreachable } from "../../types/assert.ts";
 import { Height, type Moment, type TransactionHash, View } from "../../types/ids.ts";
 import { refusalOf } from "./admission.ts";
+import { advanceBarriers } from "./barriers/barrier_flow.ts";
 import { isHeaderDue, sendHeaderRequest } from "./blocks/awaited_header.ts";
 import { abandonBodies, checkBody } from "./blocks/body_flow.ts";
 import { onBehind } from "./blocks/catch_up.ts";
@@ -86,6 +87,7 @@ class Machine implements Replica {
     sendPriorityCopies(context);
     askFastVoters(context);
     sendHeaderRequest(context);
+    advanceBarriers(context);
     context.blocks.transactionCache.endStep();
     return finishStep(context);
   }

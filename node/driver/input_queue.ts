@@ -3,7 +3,7 @@
  *
  *  Our own inputs (start, timers, signed votes and proposals, client transactions) and the results of our requests (responses, failures,
  *  a peer's disconnection) are never dropped; each is bounded at its source. A peer's newer status, request for a header, or request or
- *  response in the startup double-sign check (R16) replaces the older one.
+ *  response of a barrier (CL75) or the startup double-sign check (R16) replaces the older one.
  *
  *  When peers' inputs exceed their bound, in number or in bytes, the peer with the most queued loses its oldest input of the first kind
  *  that it has: bids, transactions, sealing messages, proposals, certificates, votes. So a peer within an equal share loses nothing, and
@@ -204,6 +204,9 @@ function newestOnly(input: ReplicaInput): string | undefined {
   if (input.type === "validatorLinks") return "links";
   if (input.type === "signaturesRequest") return `signaturesRequest ${input.by}`;
   if (input.type === "headerRequest") return `header ${input.from.type === "self" ? input.isAwaited : input.from.peer}`;
+  if (input.type === "barrier") return input.type;
+  if ((input.type === "barrierRequest" || input.type === "barrierResponse") && input.from.type !== "self")
+    return `${input.type} ${input.from.peer}`;
   return input.type === "signatures" && input.from.type !== "self" ? `signatures ${input.from.peer}` : undefined;
 }
 

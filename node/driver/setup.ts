@@ -15,6 +15,7 @@ import type { Logger } from "../operator/logger.ts";
 import type { NodeRecords } from "../records.ts";
 import type { Shutdown } from "../shutdown.ts";
 import type { NodeStateSync } from "../state_sync/state_sync.ts";
+import type { Barriers } from "./barriers.ts";
 import { createClock, systemClockSource } from "./clock.ts";
 import { createDriver } from "./driver.ts";
 import { createEffects } from "./effects.ts";
@@ -30,6 +31,7 @@ export function createNodeEffects(parts: {
   readonly machine: Machine;
   readonly records: Pick<NodeRecords, "tracker" | "sealed" | "built" | "latest" | "views" | "budgets">;
   readonly inputs: InputQueue;
+  readonly barriers: Barriers;
   readonly network: RenewableNetwork;
   readonly ingress: Pick<NodeIngress, "transactions" | "clientBatches" | "admissionControl">;
   readonly stateSync: NodeStateSync;
@@ -56,6 +58,7 @@ export function createNodeEffects(parts: {
     sealed,
     views,
     unproven,
+    barriers: parts.barriers,
     syncClient: stateSync,
     store,
     log,

@@ -117,6 +117,7 @@ export const SHARED_CORE: Crossings<SharedCore> = {
   oldestHeight: "number",
   admit: "question",
   statusAfter: "question",
+  barrier: "question",
   whenStored: "question",
   transaction: "blocking",
   acceptedAtMs: "blocking",

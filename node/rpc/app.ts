@@ -10,6 +10,7 @@ import { viewRoutes } from "./diagnostics/why_height.ts";
 import { absent, busy, failureResponse, moduleInactive } from "./http/errors.ts";
 import { allRoutesOf, type MountedRoutes, mountRoutes } from "./http/serve.ts";
 import { serveAccount } from "./routes/accounts.ts";
+import { serveBarrier } from "./routes/barrier.ts";
 import { serveBeaten } from "./routes/beaten.ts";
 import { builderRoutes } from "./routes/bundles.ts";
 import { chainRoutes } from "./routes/chain.ts";
@@ -102,6 +103,7 @@ function createRoutes(options: RouteOptions): () => MountedRoutes {
     ...builderRoutes(core),
     ...healthRoutes(core),
     ...viewRoutes(core),
+    serveBarrier(core),
     serveBeaten(core),
     serveMetrics(core, modules),
   ];

@@ -12,6 +12,7 @@ import type { Block } from "../../types/blocks/block.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
 import type { Genesis, GenesisAsset } from "../../types/genesis.ts";
 import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
+import type { BarrierOutcome } from "../../types/rpc/barrier.ts";
 import type { accountRoute } from "../../types/rpc/chain.ts";
 import type { Progress } from "../../types/rpc/progress.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
@@ -108,6 +109,8 @@ export interface NodeCore {
   readonly sealedTimesOf: SealedProgress["timesOf"];
   /** Resolves when the transaction is final here, or after `waitMs`, or on abort; undefined when too many wait already. */
   waitForFinal(hash: TransactionHash, options: WaitOptions): Promise<void> | undefined;
+  /** CL75: an executed height that includes every block that was final at the call. */
+  barrier(): Promise<BarrierOutcome>;
   /** TH7: where the engine is on another thread, `transaction` without blocking, after an optional wait. Undefined: too many wait. */
   readonly lookUp?: ((hash: TransactionHash, wait?: WaitOptions) => Promise<TransactionStatus | undefined>) | undefined;
   /** TH10. Undefined where the engine is on this thread. */

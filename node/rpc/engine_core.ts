@@ -74,6 +74,7 @@ interface NodeParts {
   readonly admissionControl: Pick<AdmissionControl, "refusalFor" | "admissionRequest">;
   readonly clientBatches: ClientBatches;
   readonly tracker: TransactionTracker;
+  readonly barrier: NodeCore["barrier"];
   readonly sealed: SealedProgress;
   readonly built: BuiltBlocks;
   readonly views: ViewLog;
@@ -101,6 +102,7 @@ export function createEngineCore(parts: NodeParts): EngineCore {
     sealedTimesOf: sealed.timesOf,
     acceptedAtMs: (hash) => tracker.acceptedAtMs(hash),
     waitForFinal: (hash, options) => tracker.wait(hash, options),
+    barrier: parts.barrier,
     views: parts.views,
     viewsOf: (height) => parts.views.viewsOf(height),
     stateSync: parts.stateSync,

@@ -2,6 +2,7 @@
 
 import type { Network } from "../../p2p/interface.ts";
 import { builderAccessOf } from "../builder/access.ts";
+import type { Barriers } from "../driver/barriers.ts";
 import type { NodeIngress } from "../ingress/setup.ts";
 import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import type { Machine } from "../machine/machine.ts";
@@ -16,18 +17,20 @@ export function startRpc(parts: {
   readonly machine: Machine;
   readonly records: Pick<NodeRecords, "tracker" | "sealed" | "built" | "views" | "voteArrivals" | "summaries">;
   readonly network: Network;
+  readonly barriers: Barriers;
   readonly workers: SignatureWorkers;
   readonly ingress: NodeIngress;
   readonly syncClient: Pick<SyncClient, "stop">;
   readonly stateSync: Pick<NodeStateSync, "progress">;
   readonly cleanups: Cleanup[];
 }): Promise<string> {
-  const { machine, records, network, workers, syncClient, stateSync, cleanups } = parts;
+  const { machine, records, barriers, network, workers, syncClient, stateSync, cleanups } = parts;
   const { transactions, clientBatches, admissionControl, sharedChecks } = parts.ingress;
   const { host } = machine.ledger;
   const core = createEngineCore({
     ...machine,
     ...records,
+    barrier: barriers.wait,
     network,
     ingress: transactions,
     clientBatches,
@@ -41,7 +44,7 @@ export function startRpc(parts: {
   if (machine.identity.genesis.application === "ledger") records.tracker.listener = host.outcomes;
   const stop = (): Promise<void> => {
     // Waiting clients get their responses before the RPC server stops.
-    for (const part of [syncClient, transactions, clientBatches, records.tracker]) part.stop();
+    for (const part of [syncClient, transactions, clientBatches, records.tracker, barriers]) part.stop();
     return host.stopFrom("serve");
   };
   cleanups.push({ name: "rpc", run: stop });

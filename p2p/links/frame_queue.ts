@@ -34,6 +34,8 @@ const LATEST_ONLY: ReadonlySet<FrameKind> = new Set<FrameKind>([
   "signatures",
   "signaturesRequest",
   "headerRequest",
+  "barrierRequest",
+  "barrierResponse",
   "list",
   "bid",
 ]);

@@ -294,6 +294,9 @@ export function createEffects(parts: EffectsParts): Effects {
           proofReaders.noteExecuted([effect.block]);
           return admission?.noteExecuted([effect.block]);
         }
+        case "barrierEnded":
+          if (effect.height === undefined) return;
+          return host.emit({ type: "barrier", atUs: host.scheduler.nowUs, validator, beganUs: effect.id, height: effect.height });
         case "epochBegan":
           return onEpoch(effect);
         case "broadcastBoundary":

@@ -66,6 +66,7 @@ import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { receiptProofCodec } from "../../types/transactions/receipt_proof.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { barrierRequestCodec, barrierResponseCodec } from "../../types/votes/barrier.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
 import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";
 import { noFcProofCodec } from "../../types/votes/no_fc_proof.ts";
@@ -97,6 +98,8 @@ function codecCases<T>(codec: Codec<T>, values: readonly T[]): GoldenCodec {
   const { name, version, decode } = codec;
   return { name, version, decode, cases: values.map((value) => ({ value, bytes: codec.encode(value) })) };
 }
+
+const BARRIER = { epoch: epochs.attestation.epoch, id: 2 ** 40 + 1 };
 
 export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(blockHeaderCodec, [samples.header, samples.largestHeader, ...epochs.endingHeaders]),
@@ -153,6 +156,8 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(heldSignaturesCodec, [samples.heldSignatures, epochs.heldOfEpoch]),
   codecCases(attestationCodec, [epochs.attestation]),
   codecCases(headerRequestCodec, [{ height: Height.of(7) }]),
+  codecCases(barrierRequestCodec, [BARRIER]),
+  codecCases(barrierResponseCodec, [{ ...BARRIER, height: Height.of(7) }]),
   codecCases(boundaryCodec, epochs.boundaries),
   codecCases(memberTableCodec, [epochs.memberTable]),
   codecCases(reportCodec, epochs.reports),
@@ -187,6 +192,8 @@ export const GOLDEN_MESSAGES: readonly Message[] = [
   ...epochs.boundaryMessages,
   { type: "attestation", ...epochs.attestation },
   { type: "headerRequest", height: Height.of(7) },
+  { type: "barrierRequest", ...BARRIER },
+  { type: "barrierResponse", ...BARRIER, height: Height.of(7) },
 ];
 
 /** File name to content. */

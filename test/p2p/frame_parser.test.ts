@@ -82,7 +82,7 @@ t.test("createFrameParser: length beyond the type's bound, refused at the fifth 
 t.test("createFrameParser: unknown type and empty frame, refused", async (t) => {
   const empty = createFrameParser().push(new Uint8Array(4), () => t.fail("no frame"));
   t.equal(empty, "empty");
-  for (const type of [0, 12, 127, 140, 255]) {
+  for (const type of [0, 14, 127, 140, 255]) {
     t.equal(
       createFrameParser().push(lengthPrefixed(Uint8Array.of(type)), () => t.fail("no frame")),
       "unknownType",

@@ -96,6 +96,27 @@ for (const threads of [0, 1]) {
         t.match(await open(t, name, { disk: { ...damaged.disk } }).end, { reason: "unreadable", cause: { reason: "wrongCursor" } });
     });
 
+    await t.test("CL76, SM6: a barrier needs no account and no proof, and takes a transaction where the node offers none", async (t) => {
+      await open(t, "read").submit("a");
+      const urls = [];
+      const options = { url: node.url, chainId: node.chainId, checkpoint: "genesis", deadlineMs: 100_000 };
+      const client = createNodeClient({ ...options, fetch: (url, init) => urls.push(url) && fetch(url, init) }, channelOf());
+      const machine = listMachine();
+      const reader = replicate({ client, name: "read", machine, writers: replicas });
+      t.teardown(() => reader.stop());
+      await reader.barrier();
+      t.same([machine.disk.texts, urls], [["a"], [`${node.url}/v1/genesis`]]);
+      const { height } = await (await fetch(`${node.url}/v1/barrier`)).json();
+      t.ok((await client.barrier()) >= height);
+      for (const outcome of ["notOffered", "noQuorum", undefined]) {
+        const ownNode = { ask: async () => outcome };
+        const before = await client.barrier();
+        t.ok((await createNodeClient({ ...options, account }, ownNode).barrier()) > before);
+        const reason = outcome === "notOffered" ? "noAccount" : "behind";
+        await t.rejects(createNodeClient({ ...options, deadlineMs: 100 }, ownNode).barrier(), { reason });
+      }
+    });
+
     await t.test("EN6, SM2: a replica waits through a restart of its node, and applies each entry once", async (t) => {
       const replica = open(t, "restart");
       await replica.submit("a");

@@ -47,6 +47,7 @@ import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { receiptProofCodec } from "../../types/transactions/receipt_proof.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { barrierRequestCodec, barrierResponseCodec } from "../../types/votes/barrier.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
 import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";
 import { noFcProofCodec } from "../../types/votes/no_fc_proof.ts";
@@ -164,6 +165,11 @@ export const CODECS: readonly WireType[] = [
   wireType(heldSignaturesCodec, arbitraries.heldSignatures),
   wireType(attestationCodec, fc.record({ epoch: arbitraries.epochs, batchId: arbitraries.hashes<BatchId>() }, { noNullPrototype: true })),
   wireType(headerRequestCodec, fc.record({ height: arbitraries.heights }, { noNullPrototype: true })),
+  wireType(barrierRequestCodec, fc.record({ epoch: arbitraries.epochs, id: fc.maxSafeNat() }, { noNullPrototype: true })),
+  wireType(
+    barrierResponseCodec,
+    fc.record({ epoch: arbitraries.epochs, id: fc.maxSafeNat(), height: arbitraries.heights }, { noNullPrototype: true }),
+  ),
   wireType(boundaryCodec, fc.constantFrom(...epochs.boundaries)),
   wireType(memberTableCodec, fc.constant(epochs.memberTable)),
   wireType(reportCodec, fc.constantFrom(...epochs.reports)),

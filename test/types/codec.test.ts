@@ -192,5 +192,5 @@ t.test("decodeMessage: frame types outside the table, unknownType", async (t) =>
   const reasons = Array.from({ length: 256 }, (_, type) => frame.decode(Uint8Array.of(type, 1, 2, 3))).map((decoded) =>
     decoded.ok ? "ok" : decoded.reason,
   );
-  t.equal(reasons.filter((reason) => reason === "unknownType").length, 245);
+  t.equal(reasons.filter((reason) => reason === "unknownType").length, 243);
 });

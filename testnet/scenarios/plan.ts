@@ -97,6 +97,7 @@ function planCluster(given: Scenario, modules: readonly (GenesisHooks & Declared
     ...[findChoiceError(scenario, modules)].filter((error) => error !== undefined),
     ...otherFiles.map(() => "modules: a real validator loads one application file, and this scenario has a module of its own"),
     ...(scenario.protocol.ledgerMs === undefined ? [] : ["protocol.ledgerMs: exists only in the simulator"]),
+    ...(scenario.protocol.barrierMs === undefined ? [] : ["protocol.barrierMs: exists only in the simulator"]),
     ...(weights.length <= TESTNET_VALIDATORS_MAX ? [] : [`validators: more than ${TESTNET_VALIDATORS_MAX} exist only in the simulator`]),
     ...(scenario.signers === undefined ? [] : ["signers: exists only in the simulator"]),
     ...PARTS.flatMap((part) => part.obstacles(given)),

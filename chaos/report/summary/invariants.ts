@@ -106,6 +106,10 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     holds: "All honest validators can validate a block with a transaction or a bid, and agree on whether it is valid.",
     broken: "Honest validators did not reach the same verdict on a block",
   },
+  barriers: {
+    holds: "A linearizable read at an honest validator includes every block that was final when it began.",
+    broken: "A linearizable read missed a final block",
+  },
   sameOpenings: {
     holds: "A sealed transaction decrypts to the same content on every honest validator.",
     broken: "A sealed transaction decrypted differently on two validators",

@@ -82,6 +82,8 @@ function epochOf({ epochs }: Context, input: ReplicaInput): Epoch | undefined {
       return input.certificate.ballot.epoch;
     case "sealing":
       return input.message.type === "list" ? input.message.list.epoch : undefined;
+    case "barrierRequest":
+      return input.epoch;
     case "signatures":
       return input.held?.epoch ?? epochs?.machine.firstEpoch;
     default:

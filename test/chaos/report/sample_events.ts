@@ -227,6 +227,7 @@ export const SAMPLE_EVENTS: { readonly [Type in TraceEventType]: readonly TraceE
       key: { keyId: hashOf<KeyId>(77), threshold: 3, publicKey: bytesOf(4, 32), shareKeys: [bytesOf(5, 32)] },
     },
   ],
+  barrier: [{ type: "barrier", atUs: 50, validator: 2, beganUs: 41, height: 7 }],
   validated: [{ type: "validated", atUs: 50, validator: 2, blockHash: hashOf(91), header: headerOf(FIELDS), verdict: "valid" }],
   executed: [{ type: "executed", atUs: 50, validator: 2, height: 7, blockHash: hashOf(91) }],
   opened: [{ type: "opened", atUs: 50, validator: 2, blockHash: hashOf(91) }],

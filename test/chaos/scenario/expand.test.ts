@@ -63,6 +63,8 @@ t.test("SC5, SC6: expandSeed: the first 200 seeds, the scenarios that are writte
 const IN_SCENARIOS_ALONE: ReadonlySet<string> = new Set(CHAOS_STRATEGIES);
 /** Sent once and never repeated: they are lost on links whose faults touch all kinds. */
 const SENT_ONCE: ReadonlySet<string> = new Set(["signaturesRequest", "signatures", "headerRequest"]);
+/** Only with `protocol.barrierMs`, which has scenarios of its own. */
+const OF_BARRIERS: ReadonlySet<string> = new Set(["barrierRequest", "barrierResponse"]);
 /** Only where validators change, which has scenarios of its own. */
 const BETWEEN_EPOCHS = "boundary";
 /** Only where validators share signature checks, which has scenarios of its own. */
@@ -122,7 +124,12 @@ t.test("expandSeed: 3,000 seeds, everything that a scenario can hold was drawn",
     [
       "kind",
       MESSAGE_KINDS.filter(
-        (kind) => !SENT_ONCE.has(kind) && !WITH_FAST_FINALITY.has(kind) && kind !== BETWEEN_EPOCHS && kind !== WITH_SHARED_CHECKS,
+        (kind) =>
+          !SENT_ONCE.has(kind) &&
+          !OF_BARRIERS.has(kind) &&
+          !WITH_FAST_FINALITY.has(kind) &&
+          kind !== BETWEEN_EPOCHS &&
+          kind !== WITH_SHARED_CHECKS,
       ),
       ({ faults }) => faults.flatMap(({ action }) => (action.type === "link" ? action.kinds : [])),
     ],

@@ -16,6 +16,7 @@ const CASES = [
   ["block-time-stands-still", "clock_jump", "blockTime"],
   ["vote-not-recorded", "calm", "recordBeforeSignature"],
   ["restore-forgets-expiries", "restored_pending", "oneVerdict", "stateRoots", "noCrash"],
+  ["barrier-takes-half", "barriers", "barriers"],
   ["restarted-validator-stays-mute", "torn_journal", "participation"],
   ["partition-does-nothing", "test/chaos/verdict/stall_beside_pause.yaml", "expectedStall"],
   ["strategies-do-nothing", "too_many_traitors", "expectedBreak"],

@@ -127,6 +127,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     submit: async (transactions) => transactions.map(() => ({ hash: HASH, refusal: undefined })),
     closedTo: () => undefined,
     beatenProof: () => undefined,
+    barrier: async () => Height.of(1),
     urgentPastLimit: () => 0,
     transaction: () => ({ status: "unknown", refusal: undefined }),
     waitForFinal: async () => undefined,
