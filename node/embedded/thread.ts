@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import { parentPort, workerData } from "node:worker_threads";
+import { saveCompileCacheWhenWarm } from "../../command/compile_cache.ts";
 import { failureOf } from "../../command/failure.ts";
 import { useResolver } from "../../command/names/resolver.ts";
 import { exemptLoopbackFromProxy } from "../../command/proxy.ts";
@@ -54,7 +55,9 @@ async function run(setup: NodeSetup, builtIn: readonly ListedEntry[], threadLog:
 
   function onReady(node: RunningNode, { isFirst }: { readonly isFirst: boolean }): void {
     latest = node;
-    if (isFirst) report({ type: "ready", facts: factsOf(node), logFields: config.log.level === "silent" ? undefined : logFields });
+    if (!isFirst) return;
+    saveCompileCacheWhenWarm();
+    report({ type: "ready", facts: factsOf(node), logFields: config.log.level === "silent" ? undefined : logFields });
   }
 
   // `runNode` reports the first unhandled error. A second must not end this thread before the node's parts have stopped (EN2).

@@ -2,7 +2,7 @@
  *  0 stopped as asked, 1 usage, 2 environment, 127 crash, 129 safety: do not restart that one in a loop. */
 
 import process from "node:process";
-import { saveCompileCache } from "../../command/compile_cache.ts";
+import { saveCompileCacheWhenWarm } from "../../command/compile_cache.ts";
 import { reportFailure } from "../../command/failure.ts";
 import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../../command/signals.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
@@ -50,15 +50,16 @@ async function run(options: ValidatorProcessOptions): Promise<number> {
 }
 
 function announce(node: RunningNode, { config, isFirst }: { readonly config: NodeConfig; readonly isFirst: boolean }): void {
-  if (isFirst) {
-    // SP22: before any flag changes, and long before a crash.
-    saveCompileCache();
-    tuneHeap();
-    const threadCount = config.threads ?? defaultThreads(ownCores());
-    limitHeapGrowth(threadCount);
-    if (!node.hasLedger) growHeapUnderLoad(threadCount);
-  }
+  // SP22: cached code is valid only for the flags that hold when it is saved.
+  if (isFirst) saveCompileCacheWhenWarm(() => setHeapFlags(node, config));
   process.stdout.write(`${readyLine(node)}\n`);
+}
+
+function setHeapFlags({ hasLedger }: RunningNode, config: NodeConfig): void {
+  tuneHeap();
+  const threadCount = config.threads ?? defaultThreads(ownCores());
+  limitHeapGrowth(threadCount);
+  if (!hasLedger) growHeapUnderLoad(threadCount);
 }
 
 /** What a supervisor waits for on stdout. */

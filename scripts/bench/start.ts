@@ -6,6 +6,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
+import { WARM_MS } from "../../command/compile_cache.ts";
 import { commandLineOf } from "../../command/runtimes.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { loadSealingBackend } from "../../node/machine/sealing_backend.ts";
@@ -79,18 +80,19 @@ async function prepareSide({ name, root }: Checkout, directory: string, { say, s
     onCrash: () => undefined,
   });
 
-  async function start(index: number): Promise<number> {
+  async function start(index: number, runsMs: number): Promise<number> {
     try {
       await supervisor.start(index, DEADLINE_MS);
+      await pause(runsMs, undefined, { signal });
       return await processorMsAtRest(supervisor.pidOf(index) ?? 0, signal);
     } finally {
       await supervisor.kill(index);
     }
   }
 
-  const run = async (): Promise<StartTimes> => ({ sourcesMs: await start(0), prebuildMs: await start(1) });
-  await run();
-  return { name, run };
+  // A node that is killed sooner leaves no compile cache (SP22).
+  for (const index of [0, 1]) await start(index, WARM_MS);
+  return { name, run: async () => ({ sourcesMs: await start(0, 0), prebuildMs: await start(1, 0) }) };
 }
 
 async function processorMsAtRest(pid: number, signal: AbortSignal): Promise<number> {

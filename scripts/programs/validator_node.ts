@@ -2,9 +2,14 @@
  *  code and the SDK, which the node would keep in memory. */
 
 import { isMainThread } from "node:worker_threads";
-import { runCommand } from "../../command/run.ts";
-import { LISTED_MODULES } from "../../modules/list.ts";
-import { runCommandLine } from "../../node/operator/command_line.ts";
+import { useCompileCache } from "../../command/compile_cache.ts";
 
-if (isMainThread) await runCommand({ name: "validator", run: (args) => runCommandLine(args, { modules: LISTED_MODULES }) });
-else void (await import("../../node/embedded/thread.ts")).runNodeThread(LISTED_MODULES);
+// SP22: the cache serves only what is imported afterwards. On a thread it leaves the rest of the program alone (EN1).
+useCompileCache();
+const { LISTED_MODULES } = await import("../../modules/list.ts");
+
+if (isMainThread) {
+  const { runCommand } = await import("../../command/run.ts");
+  const { runCommandLine } = await import("../../node/operator/command_line.ts");
+  await runCommand({ name: "validator", run: (args) => runCommandLine(args, { modules: LISTED_MODULES }) });
+} else void (await import("../../node/embedded/thread.ts")).runNodeThread(LISTED_MODULES);

@@ -16,12 +16,15 @@ const ON_NODE = { skip: OWN_RUNTIME !== "node" && "Deno has a cache of its own" 
 function run(directory, body, variables) {
   const { NODE_COMPILE_CACHE, NODE_DISABLE_COMPILE_CACHE, NODE_V8_COVERAGE, ...env } = process.env;
   const file = join(directory, "program.mjs");
-  writeFileSync(file, `import { saveCompileCache, useCompileCache } from ${SOURCE};\nuseCompileCache();\n${body}`);
+  writeFileSync(
+    file,
+    `import { saveCompileCache, saveCompileCacheWhenWarm, useCompileCache } from ${SOURCE};\nuseCompileCache();\n${body}`,
+  );
   return spawnSync(process.execPath, [file], { env: { ...env, ...variables }, encoding: "utf8" });
 }
 
 t.test("SP22: the cache is on the disk before a kill, in the operator's folder", ON_NODE, async (t) => {
-  const directory = t.testdir({ saved: {}, unsaved: {} });
+  const directory = t.testdir({ saved: {}, unsaved: {}, warm: {} });
   const filesAfter = (name, body) => {
     const folder = join(directory, name);
     t.equal(run(directory, `${body}${KILL}`, { NODE_COMPILE_CACHE: folder }).signal, "SIGKILL");
@@ -29,6 +32,7 @@ t.test("SP22: the cache is on the disk before a kill, in the operator's folder",
   };
   t.equal(filesAfter("unsaved", ""), 0);
   t.ok(filesAfter("saved", "saveCompileCache();") > 0);
+  t.ok(filesAfter("warm", "setInterval(() => 0, 1_000); await new Promise(saveCompileCacheWhenWarm);") > 0);
 });
 
 t.test("SP22: threads get the default folder, unless the operator has chosen", ON_NODE, async (t) => {
@@ -37,4 +41,18 @@ t.test("SP22: threads get the default folder, unless the operator has chosen", O
   t.equal(folderWith({}), COMPILE_CACHE);
   t.equal(folderWith({ NODE_COMPILE_CACHE: directory }), directory);
   t.equal(folderWith({ NODE_DISABLE_COMPILE_CACHE: "1" }), "none");
+});
+
+t.test("SP22, EN1: the thread of an embedded node has the cache, and its program stays without", ON_NODE, async (t) => {
+  const { NODE_COMPILE_CACHE, NODE_DISABLE_COMPILE_CACHE, NODE_V8_COVERAGE, ...env } = process.env;
+  const directory = t.testdir({
+    "application.mjs": 'throw new Error("node: " + process.getBuiltinModule("module").getCompileCacheDir());',
+    "program.mjs": `import { getCompileCacheDir } from "node:module";
+      import { startNode } from ${JSON.stringify(new URL("../../scripts/entries/node.ts", import.meta.url).href)};
+      const { message } = await startNode({ config: {}, application: "application.mjs" }).catch((error) => error);
+      console.log(JSON.stringify([message, getCompileCacheDir() ?? process.env.NODE_COMPILE_CACHE ?? "none"]));`,
+  });
+  const [ofNode, ofProgram] = JSON.parse(spawnSync(process.execPath, ["program.mjs"], { cwd: directory, env, encoding: "utf8" }).stdout);
+  t.ok(ofNode.includes(`node: ${COMPILE_CACHE}`), ofNode);
+  t.equal(ofProgram, "none");
 });

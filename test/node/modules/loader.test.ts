@@ -15,13 +15,21 @@ import { MODULES } from "../../support/modules.ts";
 import { fakeCore } from "../rpc/fake_core.ts";
 
 const LEGACY = ["markets", "members", "builders"];
+/** The program, and the lazy imports that every start makes. */
+const VALIDATOR = [
+  "scripts/programs/validator_node.ts",
+  "modules/list.ts",
+  "command/run.ts",
+  "node/operator/command_line.ts",
+  "node/operator/validator_process.ts",
+];
 const apiOf = (name: string) => MODULES.flatMap(({ api }) => (api.name === name ? [api] : []));
 
 t.test("NM2, NM10: a validator without optional modules imports no state, command or SDK code of theirs", async (t) => {
   const parts = globSync("{,exchange/}modules/*/{node.ts,node/index.ts}", { cwd: PROJECT_ROOT });
   t.equal(parts.length, MODULES.filter(({ node }) => node !== undefined).length);
   const states = globSync(`{,exchange/}modules/{${LEGACY}}/state/index.ts`, { cwd: PROJECT_ROOT });
-  const loaded = [...alwaysLoadedFrom(["scripts/programs/validator_node.ts", "node/operator/validator_process.ts", ...parts, ...states])];
+  const loaded = [...alwaysLoadedFrom([...VALIDATOR, ...parts, ...states])];
   t.ok(loaded.includes("engine/replica/replica.ts"), "imports are followed");
   const isOptional = (file: string): boolean =>
     /^(exchange\/)?(client\/|modules\/\w+\/(state|vm|replica|commands|sim)\b)/.test(file) &&
@@ -57,7 +65,7 @@ t.test("NM10: no module is loaded from another release than the one that runs", 
 
 t.test("NM2: a running validator imports no file of the exchange's modules", async (t) => {
   const own = MODULES.filter((_, index) => !isDeferred(LISTED_MODULES[index])).map(({ api }) => api.name);
-  const programs = ["scripts/programs/validator_node.ts", "node/operator/validator_process.ts", "modules/exchange_stand_ins.ts"];
+  const programs = [...VALIDATOR, "modules/exchange_stand_ins.ts"];
   const threads = ["node/ledger/thread.ts", "node/history/thread/part.ts", "node/ingress/thread/part.ts"];
   const parts = own.flatMap((name) =>
     globSync(`modules/${name}/{node.ts,node/index.ts,node/keeper.ts,state/index.ts}`, { cwd: PROJECT_ROOT }),
