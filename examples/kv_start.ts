@@ -4,22 +4,22 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
-import { createReplicaNetwork, startNode } from "../scripts/entries/node.ts";
-import { serve } from "./kv_store.ts";
 
 const [folder, port, flag] = process.argv.slice(2);
 const { API_PORT = "7000", NODE_PORT = "7100" } = process.env;
-
+process.env.NODE_COMPILE_CACHE ??= `${import.meta.dirname}/node_modules/.cache/start`; // Shortens later starts of the forked processes.
 if (folder === undefined) {
-  if (!existsSync("network")) await createReplicaNetwork("network", { port: Number(NODE_PORT) });
+  if (!existsSync("network") && (await once(fork(import.meta.filename, ["--create"]), "exit"))[0] !== 0) process.exit(1);
   const children = [0, 1, 2, 3].map((at) => fork(import.meta.filename, [`network/127.0.0.1/v${at}`, `${Number(API_PORT) + at}`]));
-  // This process ends last, so that the next start finds the ports and files free. npm repeats the signal.
+  // This process loads none of Sealstone. It ends last, so that the next start finds the ports and files free. npm repeats the signal.
   for (const child of children) for (const event of ["SIGINT", "SIGTERM"]) process.on(event, () => child.killed || child.kill());
   for (const child of children) child.once("exit", (code) => (process.exitCode ||= code ?? 0));
   const firsts = await Promise.all(children.map((child) => Promise.race([once(child, "message"), once(child, "exit")])));
   const count = firsts.filter(([first]) => first === "ready").length;
   console.log(`${count === 4 ? "Four" : `Only ${count} of 4`} replicas run. Ctrl-C stops them.`);
-} else {
+} else if (folder === "--create") await (await import("../scripts/entries/node.ts")).createReplicaNetwork("network", { port: +NODE_PORT });
+else {
+  const [{ startNode }, { serve }] = await Promise.all([import("../scripts/entries/node.ts"), import("./kv_store.ts")]);
   const { account, replicas } = JSON.parse(readFileSync(`${folder}/replica.json`, "utf8"));
   const log = (fields: object, message: string) => console.error(message, JSON.stringify(fields));
   const logger = { error: log, warn: log, info: () => undefined, debug: () => undefined };

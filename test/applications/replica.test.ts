@@ -20,7 +20,7 @@ t.test("init --replica: a store of under 150 lines is linearizable under faults,
   const tools = linkPackage(path, findRuntime("node").executable);
   const { directory: cwd } = initProject(join(path, "kv"), REPLICA);
   const code = ["store.ts", "start.ts"].map((name) => readFileSync(join(cwd, name), "utf8")).join("");
-  t.ok(code.split("\n").length < 150);
+  t.ok(code.trimEnd().split("\n").length < 150);
   t.notMatch(code, /\b(fees?|assets?)\b/i);
   const { text } = blocksOf("docs/build/cluster-alone.md").find((block) => block.text.includes("chaos.ts"));
   const env = { ...process.env, PATH: `${tools}${delimiter}${process.env.PATH}` };

@@ -21,7 +21,10 @@ t.setTimeout(300_000);
 /** A node takes a while to stop, and then leaves a file. The replica on the port `TAKEN` cannot listen, and that on `DIVERGED` diverges. */
 const STUBS = `import { writeFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
-export const createReplicaNetwork = undefined;
+if (process.argv.length === 2) throw new Error("the launcher has loaded Sealstone");
+export async function createReplicaNetwork() {
+  throw new Error("ENOSPC");
+}
 export async function startNode({ config, resumeSigning }) {
   if (resumeSigning) writeFileSync(config + ".resumed", "");
   const { promise: ended, resolve } = Promise.withResolvers();
@@ -130,7 +133,7 @@ t.test("init --replica", async (t) => {
   write("package.json", '{ "type": "module" }');
   write("stubs.js", STUBS);
   const source = readFileSync(new URL("../../examples/kv_start.ts", import.meta.url), "utf8");
-  write("start.ts", source.replace(/from "\.[^"]+"/g, 'from "./stubs.js"'));
+  write("start.ts", source.replace(/import\("\.[^"]+"\)/g, 'import("./stubs.js")'));
 
   /** Starts the launcher, and ends it after its summary. */
   async function launch(env) {
@@ -167,6 +170,12 @@ t.test("init --replica", async (t) => {
       configs.map((file) => existsSync(`${file}.resumed`)),
       [false, false, false, true],
     );
+  });
+
+  await t.test("the launcher starts no replica if the network cannot be made", async (t) => {
+    const { path: cwd } = createFolder(t);
+    const ended = spawnSync(findRuntime("node").executable, [join(path, "start.ts")], { cwd, encoding: "utf8", timeout: 60_000 });
+    t.match(ended, { status: 1, stdout: /^$/, stderr: /Error: ENOSPC/ });
   });
 
   await t.test("the launcher reports a replica that could not start", async (t) => {
