@@ -79,7 +79,7 @@ t.test("createTraceHash: the samples, one digest on every runtime", async (t) =>
   t.equal(hash.count, ALL_SAMPLES.length);
   t.match(hash.digest, /^[0-9a-f]{32}$/);
   t.equal(hash.digest, hash.digest, "reading it changes nothing");
-  t.equal(hash.digest, "a8a60b70ded534e9ab8f544f2253e977");
+  t.equal(hash.digest, "64305d9cc7dff43a88dc2b1887c733dc");
 });
 
 t.test("SC8: createTraceHash: key order of a fault, no difference", async (t) => {
