@@ -106,8 +106,8 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   readonly previous?: P;
   /** The version before this one, if a chain has dropped its plan. Nodes need it unchanged, to drop that plan again when they replay. */
   readonly dropped?: DefinedApplication;
-  /** Each table of `previous` that this version changes or lacks: "migrated" if `activate` copies its rows, "discarded" if they are to
-   *  be deleted. An upgrade that leaves one out is refused. It is no part of the hash. */
+  /** Each table of `previous` that this version changes or lacks: "migrated" if `activate` copies all its rows, "discarded" if any
+   *  are to be deleted. An upgrade that leaves one out is refused. It is no part of the hash. */
   readonly replaces?: Named<TableFate>;
   /** They are `ordered` unless they say otherwise, so that a client can also prove that a key is absent. */
   readonly tables?: T;
@@ -208,7 +208,7 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
     const hasHookWork = module.changes.pricedWork && costsIn(api).hookWork !== undefined;
     const start = ({ fromApi: _, ...migration }: Migration): void => activate?.({ ...context(), ...migration });
     const migrate = (migration: Migration): void =>
-      module.changes.namedReplacements ? migrateAll(api, migration, start) : start(migration);
+      module.changes.namedReplacements ? migrateAll({ api, tables }, migration, start) : start(migration);
     return {
       ...(hasHookWork && { work: { beginBlock: STEP_WORK, endBlock: STEP_WORK } }),
       operations: mapValues(execute, (handler, name) =>

@@ -22,12 +22,17 @@ export function findReplacesMistakes(
 }
 
 /** Runs `activate`, unless the plan repeats the active version. Throws a TypeError if it has left a row of a migrated table
- *  unread, as after a forgotten cursor. */
-export function migrateAll({ version, replaces = {} }: ModuleApi, migration: Migration, activate: (migration: Migration) => void): void {
+ *  unread, as after a forgotten cursor, or has added fewer rows to `tables` than the migrated ones had. */
+export function migrateAll(
+  { api: { version, replaces = {} }, tables }: { readonly api: ModuleApi; readonly tables: Readonly<Record<string, TableReader>> },
+  migration: Migration,
+  activate: (migration: Migration) => void,
+): void {
   if (migration.fromVersion === version) return;
   const counted = Object.values(migration.fromApi?.tables ?? {}).flatMap((api) =>
     replaces[api.name] === "migrated" ? [[api.name, countingReads(migration.previous[api.name] as TableReader, api)] as const] : [],
   );
+  const before = Object.values(tables).map((table) => ({ table, count: table.count }));
   activate({
     ...migration,
     previous: { ...migration.previous, ...Object.fromEntries(counted.map(([name, { reader }]) => [name, reader])) },
@@ -38,6 +43,12 @@ export function migrateAll({ version, replaces = {} }: ModuleApi, migration: Mig
         `activate has read ${rowsRead()} of the ${reader.count} rows of previous.${name}, and the others would be deleted`,
       );
   }
+  const had = counted.reduce((sum, [, { reader }]) => sum + reader.count, 0);
+  const added = before.reduce((sum, { table, count }) => sum + Math.max(0, table.count - count), 0);
+  if (added < had)
+    throw new TypeError(
+      `activate has added ${added} rows for the ${had} of the migrated tables; declare a table "discarded" if some of its rows are to go`,
+    );
 }
 
 /** Counts distinct keys by their bytes, since an object with further fields is a key too. */

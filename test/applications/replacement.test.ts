@@ -85,7 +85,24 @@ tap.test("UP18: a row that is read twice counts once", async (test) => {
   ];
   const afterTwo = (read) => upgraded(({ previous: { roles } }) => void [roles.list({ limit: 2 }), read(roles)]);
   for (const read of readers) await test.rejects(afterTwo(read), /has read 2 of the 3 rows/);
-  await test.resolves(afterTwo((roles) => roles.get({ id: 3 })));
+  await test.rejects(
+    afterTwo((roles) => roles.get({ id: 3 })),
+    /has added 0 rows/,
+    "all were read",
+  );
+});
+
+tap.test("UP18: a migration that reads every row and writes fewer is dropped, unless the table is discarded", async (test) => {
+  const upgraded = async (fate, put, tables = LONGER.tables) => {
+    const activate = ({ tables, previous }) => rowsOf(previous.roles).map(({ id, ...value }) => put(tables, id, value));
+    return (await createTestChain(previous)).upgrade(next({ tables, replaces: { roles: fate }, activate }));
+  };
+  const merge = ({ roles }, id, value) => roles.put({ id: id % 2 }, value);
+  await test.rejects(upgraded("migrated", ok), /has added 0 rows for the 3 of the migrated tables/);
+  await test.rejects(upgraded("migrated", merge), /has added 2 rows for the 3/);
+  test.equal((await upgraded("discarded", merge)).tables.roles.count, 2);
+  const split = ({ odd, even }, id, value) => (id % 2 === 1 ? odd : even).put({ id }, value);
+  test.equal((await upgraded("migrated", split, { odd: ROLES, even: ROLES })).tables.odd.count, 2);
 });
 
 tap.test("UP18: an operation keeps its fields, and only trailing bytes may grow", async (test) => {
