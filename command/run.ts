@@ -4,7 +4,7 @@ import process from "node:process";
 import { EXIT_CODES, reportFailure, usageFailure } from "./failure.ts";
 import { useResolver } from "./names/resolver.ts";
 import { exemptLoopbackFromProxy } from "./proxy.ts";
-import { disableDebuggerSignal } from "./signals.ts";
+import { disableDebuggerOfProgram } from "./signals.ts";
 
 export interface Command {
   /** The prefix of usage errors: "testnet: --load must be …". */
@@ -33,7 +33,7 @@ export async function runCommand({ name, run, hasVerdict }: Command): Promise<vo
   }
   try {
     // Many commands hold keys.
-    disableDebuggerSignal();
+    await disableDebuggerOfProgram();
     end(await run(givenArguments()));
   } catch (error) {
     fail(error);

@@ -33,11 +33,13 @@ export function disableDebuggerSignal(): void {
   }
 }
 
-/** For a user's program that is about to hold keys. Node delivers no signal to a worker thread, so there only its flag helps. */
+/** For a command or a user's program that is about to hold keys. Node delivers no signal to a worker thread, so there only its flag helps. */
 export async function disableDebuggerOfProgram(): Promise<void> {
   const { isMainThread } = await import("node:worker_threads");
-  if (OWN_RUNTIME === "deno" || isMainThread) disableDebuggerSignal();
-  else if (!hasNodeFlag("--disable-sigusr1"))
+  if (OWN_RUNTIME === "deno" || isMainThread) {
+    disableDebuggerSignal();
+    await closeUnaskedDebugger();
+  } else if (!hasNodeFlag("--disable-sigusr1"))
     throw new CommandFailure(
       "environment",
       "A worker thread cannot keep SIGUSR1 from opening a debugger, which shows keys to every local user. " +
@@ -47,14 +49,11 @@ export async function disableDebuggerOfProgram(): Promise<void> {
 
 const hasNodeFlag = (flag: string): boolean => [...process.execArgv, process.env.NODE_OPTIONS ?? ""].some((flags) => flags.includes(flag));
 
-/** Node handles SIGUSR1 before it runs our first line. Closes a debugger that `--inspect` did not request, and returns whether there was
- *  one. */
-export async function closeUnaskedDebugger(): Promise<boolean> {
-  if (OWN_RUNTIME !== "node" || !process.features.inspector || hasNodeFlag("--inspect")) return false;
+/** Node handles SIGUSR1 before it runs our first line. Closes a debugger that `--inspect` did not request. */
+async function closeUnaskedDebugger(): Promise<void> {
+  if (OWN_RUNTIME !== "node" || !process.features.inspector || hasNodeFlag("--inspect")) return;
   const inspector = await import("node:inspector");
-  if (inspector.url() === undefined) return false;
-  inspector.close();
-  return true;
+  if (inspector.url() !== undefined) inspector.close();
 }
 
 interface ForeignFunctions {

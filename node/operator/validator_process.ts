@@ -4,7 +4,7 @@
 import process from "node:process";
 import { saveCompileCache } from "../../command/compile_cache.ts";
 import { reportFailure } from "../../command/failure.ts";
-import { closeUnaskedDebugger, IGNORED_SIGNALS, ignoreStraySignals } from "../../command/signals.ts";
+import { IGNORED_SIGNALS, ignoreStraySignals } from "../../command/signals.ts";
 import { type NodeConfig, readConfig } from "../config/config.ts";
 import { withReadFailure } from "../driver/store_errors.ts";
 import { LOG_FLUSH_MS } from "../limits.ts";
@@ -31,8 +31,6 @@ export async function runValidator(options: ValidatorProcessOptions): Promise<nu
 async function run(options: ValidatorProcessOptions): Promise<number> {
   ignoreStraySignals();
   const warnings: string[] = [];
-  if (await closeUnaskedDebugger())
-    warnings.push("a debugger was open that no --inspect had asked for; it was closed before the keys were read");
   const config = await readConfig(options.configFile, (message) => warnings.push(message));
   const { log, flush } = createLogger({ level: config.log.level, name: config.keyFile });
   const { warning: ofFiles } = socketBudget(config.listen);

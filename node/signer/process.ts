@@ -3,7 +3,6 @@
 import process from "node:process";
 import { EXIT_CODES } from "../../command/failure.ts";
 import { isForPeople } from "../../command/result.ts";
-import { closeUnaskedDebugger } from "../../command/signals.ts";
 import { readPassphrase } from "../config/passphrase.ts";
 import { tuneHeap } from "../operator/heap.ts";
 import { createLogStream } from "../operator/log_stream.ts";
@@ -30,7 +29,6 @@ export async function runSigner(
   const log: SignerLog = (level, msg, fields) =>
     stream.write(`${JSON.stringify({ level: LEVELS[level], time: Date.now(), ...fields, msg })}\n`);
   try {
-    if (await closeUnaskedDebugger()) log("warn", "closed a debugger that a signal had opened");
     const config = await readSignerConfig(options.folder, (message) => log("warn", message));
     const passphrase = await readPassphrase(config.passphraseEnv, options.passphraseFile);
     const { address, failure, close } = await startSigner({ ...options, config, passphrase, log });

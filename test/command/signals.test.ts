@@ -7,29 +7,34 @@ import t from "tap";
 import { findRuntime, PROJECT_ROOT } from "../../command/runtimes.ts";
 
 const node = findRuntime("node")?.executable;
-const SIGNALS = new URL("../../command/signals.ts", import.meta.url).href;
-
-function run(flags: readonly string[], before: string): string {
-  const script = `const inspector = await import("node:inspector"); ${before};
-    const wasClosed = await (await import("${SIGNALS}")).closeUnaskedDebugger();
-    process.stdout.write(\`closed \${wasClosed}, open \${inspector.url() !== undefined}\`);`;
-  return execFileSync(node ?? "", [...flags, "--input-type=module"], { input: script, encoding: "utf8", stdio: "pipe" });
-}
+const ENTRY = new URL("../../scripts/entries/node.ts", import.meta.url).href;
+const START = `import("${ENTRY}").then(({ startNode }) => startNode({ config: "absent.json" })).catch(({ message }) => console.log(message))`;
+const RUN = new URL("../../command/run.ts", import.meta.url).href;
+const PRINT = "console.log(inspector.url() === undefined ? 'closed' : 'open')";
+const PROGRAMS = {
+  startNode: `await ${START}; ${PRINT}`,
+  command: `await (await import("${RUN}")).runCommand({ name: "keys", run: () => (${PRINT}, 0) })`,
+};
 
 t.test(
-  "Z5: closeUnaskedDebugger closes a debugger that no flag asked for, and no other",
+  "Z5: startNode and a command close a debugger that no flag asked for, and no other",
   { skip: node === undefined && "no Node" },
   async (t) => {
-    t.equal(run([], 'inspector.open(0, "127.0.0.1")'), "closed true, open false");
-    t.equal(run(["--inspect=127.0.0.1:0"], ""), "closed false, open true");
-    t.equal(run([], ""), "closed false, open false");
+    for (const [name, program] of Object.entries(PROGRAMS)) {
+      const run = (flags: readonly string[], before: string): string =>
+        execFileSync(node, [...flags, "--input-type=module"], {
+          input: `const inspector = await import("node:inspector"); ${before}; ${program}`,
+          encoding: "utf8",
+          stdio: "pipe",
+        });
+      t.match(run([], 'inspector.open(0, "127.0.0.1")'), /^closed$/m, name);
+      t.match(run(["--inspect=127.0.0.1:0"], ""), /^open$/m, name);
+    }
   },
 );
 
 const deno = findRuntime("deno")?.executable;
 
-const ENTRY = new URL("../../scripts/entries/node.ts", import.meta.url).href;
-const START = `import("${ENTRY}").then(({ startNode }) => startNode({ config: "absent.json" })).catch(({ message }) => console.log(message))`;
 const onDeno = (ffi: readonly string[], ...args: readonly string[]) =>
   spawnSync(deno, ["run", "--no-prompt", "--allow-read", "--allow-env", "--allow-sys", ...ffi, ...args], {
     cwd: PROJECT_ROOT,
