@@ -17,18 +17,17 @@ export interface RevisionTerms extends RevisionChoice {
   readonly application?: Pick<ModuleApi, "id" | "name"> | undefined;
 }
 
-/** Throws CommandFailure "usage" if the genesis or the application excludes the choice. */
+/** Throws CommandFailure "usage" if the genesis or the application excludes the choice, or else the fallback. */
 export function withChosenRevision(genesis: Genesis, { revision, fallback, inherited = 0, application }: RevisionTerms): Genesis {
   const { id, name } = declaration;
   const present = Math.max(inherited, revisionOf(genesis));
   const isTaken =
     present === 0 && (application?.name === name || [application, ...(genesis.plan?.modules ?? [])].some((each) => each?.id === id));
-  if (revision === undefined) return present > 0 || isTaken ? genesis : withRevision(genesis, fallback);
-  if (revision === present) return genesis;
-  if (isTaken) throw usageFailure(`--revision ${revision} needs the module id ${id} and the name "${name}"; give your application others`);
-  if (revision < inherited)
-    throw usageFailure(`--revision ${revision}: the old chain has revision ${inherited}, which its state passes on`);
+  const wanted = revision ?? (present > 0 ? present : fallback);
+  if (wanted === present) return genesis;
+  if (isTaken) throw usageFailure(`revision ${wanted} needs the module id ${id} and the name "${name}"; give your application others`);
+  if (wanted < inherited) throw usageFailure(`--revision ${wanted}: the old chain has revision ${inherited}, which its state passes on`);
   if (isRevised(revisionOf(genesis)))
-    throw usageFailure(`--revision ${revision} contradicts the module ${name} in the genesis; remove one of them`);
-  return withRevision(genesis, revision);
+    throw usageFailure(`--revision ${wanted} contradicts the module ${name} in the genesis; remove one of them`);
+  return withRevision(genesis, wanted);
 }

@@ -120,12 +120,13 @@ t.test("RV1, E16: a successor chain can raise the revision that it inherits, and
   t.throws(() => withChosenRevision(genesis, { revision: 0, fallback: 0, inherited: 1 }), /the old chain has revision 1/);
 });
 
-t.test("RV1: network init and testnet export begin with the latest revision, where the application allows it", async (t) => {
+t.test("RV1: network init and testnet export begin with the latest revision, and refuse an application that excludes it", async (t) => {
   const init = async (options) => {
     const { directory } = await initNetwork(newDirectory(), { validators: "1", ...options });
     return revisionOf(await readGenesis(join(directory, "127.0.0.1", "genesis.json")));
   };
-  t.strictSame([await init({}), await init({ revision: "0" }), await init({ application: CLASHING[0] })], [LATEST, 0, 0]);
+  t.strictSame([await init({}), await init({ revision: "0" }), await init({ application: CLASHING[0], revision: "0" })], [LATEST, 0, 0]);
+  await t.rejects(init({ application: CLASHING[0] }), /give your application others/);
   const exported = async (...more) =>
     (await exportTestnet(parseExportOptions(["k8s", newDirectory(), "--validators", "1", ...more]).options, [])).geneses.map(revisionOf);
   t.strictSame([await exported(), await exported("--revision", "0")], [[LATEST], [0]]);
@@ -141,8 +142,9 @@ t.test("RV1, TN20: a testnet begins with the latest revision, but not without re
     [{ revision: 0 }, 0],
     [{ receipts: false }, 0],
     [{ receipts: false, finality: "fast" }, 0],
-    [{ applicationFile: CLASHING[1] }, 0],
+    [{ applicationFile: CLASHING[1], revision: 0 }, 0],
   ];
+  await t.rejects(make({ applicationFile: CLASHING[1] }), /give your application others/);
   for (const [more, revision] of rows) t.equal(revisionOf((await make(more)).genesis), revision, JSON.stringify(more));
   const { directory } = await make({ revision: 0 });
   const reopen = (more) => openNetworkFiles(directory, { validators: 1, builders: 0 }, { takesBids: false, ...more });
