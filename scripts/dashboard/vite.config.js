@@ -94,12 +94,14 @@ const withoutUnusedSchemas = {
       : undefined,
 };
 
-/** These files only build schemas and declarations, partly through helpers that the bundler cannot see through. A page that uses none of a file's exports
- *  loads none of it. */
+/** These files only build schemas, declarations and caches, partly through helpers that the bundler cannot see through. A page that uses
+ *  none of a file's exports loads none of it. */
 const withoutUnusedFiles = {
   name: "without-unused-files",
   transform: (_code, id) =>
-    /\/(client\/bundle_answers|types\/(rpc\/bundles|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers)\.ts$/.test(id)
+    /\/(client\/(bundle_answers|modules\/versions)|types\/(rpc\/bundles|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers)\.ts$/.test(
+      id,
+    )
       ? { moduleSideEffects: false }
       : undefined,
 };
@@ -234,7 +236,7 @@ const TRADING_PARTS = {
 /** The small files with which the worker checks tables, terms and fees, for the same reason. */
 const TABLE_PROOFS = {
   name: "table-proofs",
-  test: /\/(client\/(genesis_catalog|terms_proof|floor_proof|modules\/(failures|served_declaration|table_proof))|crypto\/table_proof|types\/(assets\/symbols|markets\/terms_proof|modules\/(table_layout|versions)))\.ts$/,
+  test: /\/(client\/(genesis_catalog|terms_proof|floor_proof|modules\/(failures|served_declaration|table_proof))|crypto\/table_proof|types\/(assets\/symbols|fees\/fees|markets\/terms_proof|modules\/(table_layout|versions)))\.ts$/,
 };
 
 /** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */

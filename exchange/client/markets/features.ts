@@ -1,6 +1,7 @@
 /** Which of the trading features of revision 1 a chain has. */
 
-import { inputError } from "../../../client/modules/errors.ts";
+import { inputError, orThrow } from "../../../client/modules/errors.ts";
+import { chainRevision } from "../../../client/modules/versions.ts";
 import { followsRevisions } from "../../../types/markets/versions.ts";
 import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import type { MarketsContext } from "./context.ts";
@@ -17,7 +18,13 @@ export interface TradingFeatures {
 }
 
 export async function featuresOf(context: MarketsContext): Promise<TradingFeatures> {
-  const [{ revision = 0 }, { version = 1 }] = await Promise.all([context.client.read((rpc) => rpc.status()), context.readCatalog()]);
+  const { client } = context;
+  const [revision, { version = 1 }] = await Promise.all([chainRevision(client), context.readCatalog()]);
+  // CL63: the catalog's version is a node's word too, and version 1 ignores the revision.
+  if (client.provesTerms && !followsRevisions(version)) {
+    const [{ genesis }, { checkMarketsVersion }] = await Promise.all([client.chain(), import("../../../client/modules/version_floor.ts")]);
+    orThrow(checkMarketsVersion(genesis, version) ?? { ok: true }, { what: "The rules of the markets could not be read" });
+  }
   const changes = changesOf(followsRevisions(version) ? Math.min(revision, LATEST_REVISION) : 0);
   return {
     restingTriggers: changes.restingTriggers,

@@ -6,7 +6,7 @@ import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { cancelOrder, placeOrder } from "../../../client/market_operations.ts";
 import { isReduction } from "../../../client/markets/reduction.ts";
 import { margin } from "../api.ts";
-import { canAmendTriggers, canCancelAllTriggers, hasTriggerOptions } from "../versions.ts";
+import { canAmendTriggers, canCancelAllTriggers, mayHaveTriggerOptions } from "../versions.ts";
 import { triggerCallOf } from "./calls.ts";
 import { mayLookUnused, withCoverKept } from "./earlier_chains.ts";
 import { exitsOf, resizedLotsOf } from "./exits.ts";
@@ -170,7 +170,7 @@ function withKeptOptions({ old, next, keepsSize }: Change): Terms {
 
 /** The options that the chain takes. A reduce-only trigger persists by default, unless it rests (X262). */
 function withOptions<Asked extends Terms>(asked: Asked, version: number): Asked {
-  if (asked.trigger === undefined || !asked.isReduceOnly || !hasTriggerOptions(version))
+  if (asked.trigger === undefined || !asked.isReduceOnly || !mayHaveTriggerOptions(version))
     return { ...asked, persists: undefined, followsPosition: undefined, entryId: undefined };
   const persists = asked.mode !== "limit" && asked.persists !== false;
   return { ...asked, persists, entryId: asked.followsPosition ? undefined : asked.entryId };

@@ -6,7 +6,7 @@ import { moduleVersion } from "../../../../client/modules/versions.ts";
 import { notSent } from "../../../client/markets/funding.ts";
 import { provenOrder } from "../../../client/markets/proven_order.ts";
 import { margin } from "../api.ts";
-import { hasTriggerOptions } from "../versions.ts";
+import { mayHaveTriggerOptions } from "../versions.ts";
 import { chosenOptionsOf } from "../wire/trigger_options.ts";
 import type { MarginContext } from "./context.ts";
 import { FOR_PLACING } from "./earlier_chains.ts";
@@ -37,7 +37,7 @@ export async function provenTrigger(
   if (!client.provesTerms) return reported;
   const { id, size, pendingSize, hasFired } = reported;
   const key = { ...account, id };
-  const hasOptions = hasTriggerOptions(await moduleVersion(client, margin, FOR_PLACING));
+  const hasOptions = mayHaveTriggerOptions(await moduleVersion(client, margin, FOR_PLACING));
   const [row, options] = await Promise.all([
     proveLatestEntry(module.triggers, key),
     hasOptions ? proveLatestEntry(module.triggerOptions, key) : undefined,

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { Test } from "tap";
 import { margin, markets, testnetAccount } from "../../../../client/index.ts";
 import { testnetSeed } from "../../../../client/testnet.ts";
+import { signEd25519 } from "../../../../crypto/ed25519_noble.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../../crypto/table_proof.ts";
 import { createLedger } from "../../../../ledger/ledger.ts";
@@ -20,6 +21,7 @@ import { hostedWith, STATES } from "../../../../test/support/modules.ts";
 import { createNativeClient } from "../../../../test/support/native_client.ts";
 import { blockHeaderCodec } from "../../../../types/blocks/block.ts";
 import { toHex } from "../../../../types/bytes.ts";
+import { planOperations, planSigningBytes } from "../../../../types/modules/upgrade_plan.ts";
 import { certificateCodec } from "../../../../types/votes/vote.ts";
 import { startMargin } from "../../../modules/margin/node/service.ts";
 import { COIN, idOf, MarginFixture, USD } from "../../../modules/margin/test/margin_fixture.ts";
@@ -31,7 +33,22 @@ const NODE_URL = "http://node.invalid";
 export const FAST = { prove: false } as const;
 export const seedOf = (index: number): string => toHex(testnetSeed(index));
 
+/** The testnet's accounts whose keys the validators sign plans with. */
+const VALIDATORS = [20, 21, 22, 23];
+
 class NamedFixture extends MarginFixture {
+  override upgrade(...modules) {
+    const { ledger } = this;
+    const plan = { name: "upgrade", sequence: ledger.modules.upgrades.nextSequence, height: ledger.height + 2, modules };
+    const message = planSigningBytes(ledger.chainId, plan);
+    const signatures = VALIDATORS.map((index) => ({
+      publicKey: testnetAccount(index).id,
+      signature: signEd25519(testnetSeed(index), message),
+    }));
+    this.must(["venue", planOperations({ plan, signatures: signatures.toSorted((a, b) => (a.publicKey < b.publicKey ? -1 : 1)) })]);
+    return this.run();
+  }
+
   override create() {
     const { validators, epoch } = genesisWith([]);
     const { balances, plan } = this.genesis;
@@ -41,7 +58,7 @@ class NamedFixture extends MarginFixture {
     const modules = [plannedModuleOf(symbols, { registrar: idOf("venue"), assets: `${USD}=USD,${COIN}=ETH` }), ...plan.modules];
     this.genesis = {
       ...this.genesis,
-      validators,
+      validators: validators.map((each, index) => ({ ...each, ed25519PublicKey: testnetAccount(VALIDATORS[index]).id })),
       epoch,
       balances: [...balances, ...funded],
       plan: { ...plan, modules: modules.toSorted((a, b) => a.id - b.id) },
