@@ -379,7 +379,8 @@ function genesisOf(
 
 /** TN20: the latest by default, unless the ledger is to have no root over results, which any module brings. */
 function withPlannedRevision(genesis: Genesis, plan: NetworkPlan, application: ModuleApi | undefined): Genesis {
-  const isWithoutResults = genesis.application === "ledger" && genesis.markets === undefined && hashedPlanOf(genesis.plan) === undefined;
+  const hasModule = application !== undefined || genesis.markets !== undefined || hashedPlanOf(genesis.plan) !== undefined;
+  const isWithoutResults = genesis.application === "ledger" && !hasModule;
   return withChosenRevision(genesis, {
     revision: plan.chain?.revision ?? plan.revision,
     fallback: isWithoutResults ? 0 : LATEST_REVISION,
