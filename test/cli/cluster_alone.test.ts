@@ -71,7 +71,7 @@ t.test("an application gets the modules that it needs, and replaces one of its n
   const fileOf = (name: string, needs: string): string =>
     write(
       `${name}.mjs`,
-      `import { defineApplication } from ${urlOf("scripts/entries/app.ts")};
+      `import { defineApplication } from ${urlOf("scripts/entries/engine.ts")};
       import { oracles } from ${urlOf("exchange/modules/oracles/api.ts")};
       export default defineApplication({ name: "${name}", needs: [${needs}], operations: { ping: {} }, execute: { ping() {} } });`,
     );
