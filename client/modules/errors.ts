@@ -39,7 +39,7 @@ export class ClientError extends Error {
     | (string & {});
   readonly advice: string;
   /** The last block in which the transaction may still be executed. Until this is "never", a new transaction could repeat its effect.
-   *  "never" is one node's word for orders and cancels, with `prove: false`, and for a client with one node and no `chainId`. */
+   *  "never" is one node's word with `prove: false`, and for a client with one node and no `chainId`. */
   readonly mayHappenUntil: Height | "never";
   /** A node has rejected the transaction, and `reason` says why. That node still has the signed bytes. */
   readonly isRejected: boolean;

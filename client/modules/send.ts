@@ -19,7 +19,6 @@ import {
   type Followed,
   type Following,
   followSigned,
-  mayBeEqual,
   type Sender,
 } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
@@ -53,7 +52,7 @@ const PRIORITY_IN_FLIGHT_MAX = 32;
 const SUSPECT_WAIT_SHARE = 0.05;
 
 interface Sent extends Naming, WaitOptions, Pick<Offers, "earlier">, Pick<TransactionOptions, "order" | "onReported"> {
-  /** CL17: whether a node's rejection counts as "never" without a proof. */
+  /** CL17: it is proven that the transaction will never run. */
   readonly isFinal?: boolean | undefined;
   /** A node has rejected it. */
   readonly isRejected?: boolean | undefined;
@@ -84,7 +83,7 @@ export function createTransactions(session: Session): Transactions {
     const { draft } = drafted;
     const signed = await sign(draft, options);
     if (!signed.ok) return notSent(signed);
-    const how = { parts: encoded.parts, codes, prove, isFinal: mayBeEqual(encoded.slots) };
+    const how = { parts: encoded.parts, codes, prove };
     sentWith.set(signed.transaction, how);
     const [preferred] = session.nodes.inOrder();
     const followed = await followSigned(signed.transaction, {

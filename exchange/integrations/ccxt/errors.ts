@@ -70,17 +70,19 @@ const ADVICE: Readonly<Record<string, string>> = { orderOnItsWay: " Use `fetchOr
 export function libraryErrorOf(library: Library, error: unknown): unknown {
   if (!(error instanceof Refusal || error instanceof ClientError || error instanceof InputError)) return error;
   const kind = error instanceof Refusal ? error.kind : error instanceof ClientError ? kindOf(error) : "BadRequest";
-  const message = error instanceof ClientError && isUndecided(error) ? undecidedMessageOf(error) : error.message;
+  const message = error instanceof ClientError && isUnanswered(error) ? undecidedMessageOf(error) : error.message;
   const advice = (error instanceof ClientError && ADVICE[error.reason]) || "";
   return Object.assign(new library[kind](`sealstone ${message}${advice}`), error instanceof ClientError ? { cause: error } : {});
 }
 
-/** Orders never get here (CL23), and the other transactions do no harm if they are repeated. */
+/** Orders never get here (CL23), and the other transactions do no harm if they are repeated. So a rejection keeps its reason. */
+const isUnanswered = (error: ClientError): boolean => isUndecided(error) && !error.isRejected;
+
 const undecidedMessageOf = ({ reason, advice }: ClientError): string =>
   `The request has no result yet (${reason}), and may still take effect. ${advice} It is safe to repeat it.`;
 
 function kindOf(error: ClientError): ErrorName {
-  if (isUndecided(error)) return "RequestTimeout";
+  if (isUnanswered(error)) return "RequestTimeout";
   const listed = (Object.keys(REASONS) as ErrorName[]).find((name) => REASONS[name]?.includes(error.reason));
   // Bots send an order again after any NetworkError, and others could then trade ahead of it (CL49).
   if (error.mayBePublic && (listed === "InvalidNonce" || listed === "ExchangeNotAvailable")) return "OperationRejected";

@@ -372,10 +372,11 @@ async function prepareTrigger(connection: Connection, placing: Placing, { kind }
 }
 
 /** CL23: throws only if the order can never take effect. */
-async function send(connection: Connection, sending: Omit<Sending, "prove">): Promise<Found> {
-  const { lookup, prove } = connection;
+async function send(connection: Connection, sending: Omit<Sending, "prove" | "provesFailure">): Promise<Found> {
+  const { client, lookup, prove } = connection;
   const { order: terms } = sending;
-  const state = await lookup.sent.send(await connection.contextOf(terms.market), { ...sending, prove });
+  const provesFailure = client.provesTerms && prove !== false;
+  const state = await lookup.sent.send(await connection.contextOf(terms.market), { ...sending, prove, provesFailure });
   return (state === "open" && (await lookup.find(terms).catch(() => undefined))) || { terms, state };
 }
 

@@ -13,7 +13,7 @@ import { type FeeReserve, isClosing } from "./fee_reserve.ts";
 import { Follower } from "./follower.ts";
 import { HISTORY_GAP, isLive, type Order, type Placing, type Refusal, type Request } from "./order.ts";
 import { Orders, type OrdersOptions } from "./orders.ts";
-import { type Outcome, outcomeOf } from "./outcome.ts";
+import { type Outcome, outcomeOf, settledOutcomeOf } from "./outcome.ts";
 import { type Plan, plansOf } from "./plans.ts";
 import { arrange, type Call, mustAwait } from "./secrecy.ts";
 import { cancelOperationOf, isWaitingTrigger, type Operations, type Placement, sealingOf, type Terms } from "./terms.ts";
@@ -59,6 +59,12 @@ const TRIGGER_CHANGED: Refusal = {
 interface Cancel<Data> {
   readonly order: Order<Data>;
   readonly placement: Placement;
+}
+
+interface Waiting {
+  resume(error: ClientError): Promise<Receipt>;
+  /** OM1: a node's rejection counts only with a proof. */
+  readonly settles: boolean;
 }
 
 /** The terms of a call's requests, and whether the chain can make an order smaller. */
@@ -263,7 +269,7 @@ export class OrderManager<Data> {
       return this.#venueOf(placement).resume(fromHex(bytes), { part, prove: false, signal: this.#options.signal });
     };
     // OM1: what was signed once is never signed again.
-    const outcome = await this.#outcomeOf(sending ?? resume(), resume);
+    const outcome = await this.#outcomeOf(sending ?? resume(), { resume, settles: this.#options.venue.provesTerms });
     const refusal = refusalOf(outcome);
     const unanswered = () => all.filter(({ order, request }) => order.request === request);
     const signed = unanswered().flatMap(({ request }) => request.signed?.placement ?? []);
@@ -351,14 +357,14 @@ export class OrderManager<Data> {
     this.#reserveOf({ subaccount })?.noteSent(operations.length);
     const options = { prove: false, signal: this.#options.signal };
     const resume = ({ transaction }: ClientError) => venue.resume(transaction as NonNullable<typeof transaction>, options);
-    return this.#outcomeOf(venue.send(operations, { ...options, urgent: true }), resume).then(refusalOf);
+    return this.#outcomeOf(venue.send(operations, { ...options, urgent: true }), { resume, settles: false }).then(refusalOf);
   }
 
   /** Waits, however long it takes, until the transaction is executed and its block applied, or can no longer be executed. */
-  async #outcomeOf(first: Promise<Receipt>, resume: (error: ClientError) => Promise<Receipt>): Promise<Outcome> {
+  async #outcomeOf(first: Promise<Receipt>, { resume, settles }: Waiting): Promise<Outcome> {
     const { signal } = this.#options;
     for (let sending = first; ; ) {
-      const outcome = await outcomeOf(sending);
+      const outcome = await (settles ? settledOutcomeOf(sending, signal) : outcomeOf(sending));
       signal.throwIfAborted();
       if (outcome.type !== "undecided") {
         // OM1: a node may have forgotten a transaction that ran while the gateway was down, but the events tell.

@@ -12,9 +12,8 @@ export type Outcome =
   /** Only the same bytes may be submitted again. */
   | { readonly type: "undecided"; readonly error: ClientError };
 
-/** CL17: whether the transaction may have been executed, or still be. The gateways trust their node, so its rejection decides. */
-export const isUndecided = (error: ClientError): boolean =>
-  error.type === "unfinished" && error.mayHappenUntil !== "never" && !error.isRejected;
+/** CL17: whether the transaction may have been executed, or still be. */
+export const isUndecided = (error: ClientError): boolean => error.type === "unfinished" && error.mayHappenUntil !== "never";
 
 export async function outcomeOf(sending: Promise<Pick<Receipt, "height">>): Promise<Outcome> {
   try {
@@ -24,4 +23,10 @@ export async function outcomeOf(sending: Promise<Pick<Receipt, "height">>): Prom
     if (error.reason === "resultLost") return { type: "lost", error, height: Number(error.mayHappenUntil) };
     return { type: isUndecided(error) ? "undecided" : "failed", error };
   }
+}
+
+/** CL17: a node that rejects an order can still submit it, and whoever hears of a failure sends another. So a rejection is proven. */
+export async function settledOutcomeOf(sending: Promise<Pick<Receipt, "height">>, signal?: AbortSignal): Promise<Outcome> {
+  const outcome = await outcomeOf(sending);
+  return outcome.type !== "executed" && outcome.error.isRejected ? outcomeOf(outcome.error.retry({ prove: true, signal })) : outcome;
 }

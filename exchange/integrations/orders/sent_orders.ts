@@ -7,7 +7,7 @@ import { EXPIRES_AFTER_MAX } from "../../../client/modules/relay.ts";
 import type { SubaccountId } from "../../../types/markets/terms.ts";
 import { notSent } from "../../client/markets/orders.ts";
 import { PendingEntries } from "../../modules/margin/client/pending_entries.ts";
-import { outcomeOf } from "./outcome.ts";
+import { outcomeOf, settledOutcomeOf } from "./outcome.ts";
 import type { Operations, Terms } from "./terms.ts";
 
 export interface OrderName {
@@ -41,11 +41,13 @@ export interface Sending {
   /** OM16: calls with the same one share a ciphertext. */
   readonly group?: object | undefined;
   readonly prove: boolean | undefined;
+  /** CL17: no node's word makes the order fail. */
+  readonly provesFailure: boolean;
 }
 
-interface Pending extends Pick<Sending, "order" | "isSameId"> {
+interface Pending extends Pick<Sending, "order" | "isSameId" | "provesFailure"> {
   /** Its `retry` submits the same bytes again. */
-  readonly error: ClientError;
+  error: ClientError;
 }
 
 /** A call that has not returned. */
@@ -93,7 +95,8 @@ export class SentOrders {
   }
 
   /** OM1: throws ClientError only if the order can never take effect. */
-  async send(sender: Pick<Client, "send">, { order, operations, isSameId, sealed, group, prove }: Sending): Promise<"pending" | "open"> {
+  async send(sender: Pick<Client, "send">, sending: Sending): Promise<"pending" | "open"> {
+    const { order, operations, isSameId, sealed, group, prove, provesFailure } = sending;
     const key = keyOf(order);
     const held = this.#sending.get(key);
     const call = held?.isHeld === true ? held : this.#begin(order);
@@ -101,10 +104,10 @@ export class SentOrders {
     try {
       if (this.#pending.size >= PENDING_MAX)
         throw notSent("tooManyPending", `has ${PENDING_MAX} orders without a result, and sends no more.`);
-      const outcome = await outcomeOf(sender.send(operations, { sealed, join: { group }, prove }));
+      const outcome = await (provesFailure ? settledOutcomeOf : outcomeOf)(sender.send(operations, { sealed, join: { group }, prove }));
       if (outcome.type === "failed") throw outcome.error;
       if (outcome.type === "executed") this.remember({ ...order, height: outcome.height });
-      else this.#pending.set(key, { order, isSameId, error: outcome.error });
+      else this.#pending.set(key, { order, isSameId, provesFailure, error: outcome.error });
       return outcome.type === "executed" ? "open" : "pending";
     } finally {
       call.end();
@@ -132,10 +135,18 @@ export class SentOrders {
     return wanted.flatMap(({ order }) => (this.#pending.has(keyOf(order)) || this.#sending.has(keyOf(order)) ? order : []));
   }
 
-  async #follow({ order, error, isSameId }: Pending, waitMs: number): Promise<void> {
-    // Like every read, this trusts the node. Waiting for a proof that never comes would hide an order that trades.
-    const outcome = await outcomeOf(error.retry({ prove: false, signal: AbortSignal.timeout(waitMs) }));
-    if (outcome.type === "undecided") return;
+  async #follow(pending: Pending, waitMs: number): Promise<void> {
+    const { order, error, isSameId, provesFailure } = pending;
+    const signal = AbortSignal.timeout(waitMs);
+    // Like every read, a success is the node's word. Waiting for a proof that never comes would hide an order that trades.
+    const reported = error.isRejected ? undefined : await outcomeOf(error.retry({ prove: false, signal }));
+    const needsProof = reported === undefined || (reported.type === "failed" && provesFailure);
+    const outcome = needsProof ? await outcomeOf(error.retry({ prove: true, signal })) : reported;
+    if (outcome.type === "undecided") {
+      // A node may have taken its rejection back.
+      pending.error = outcome.error;
+      return;
+    }
     if (outcome.type === "lost") {
       if (!isSameId) this.remember({ ...order, height: Math.max(0, outcome.height - EXPIRES_AFTER_MAX) });
     } else if (outcome.type === "executed") this.remember({ ...order, height: outcome.height });

@@ -25,7 +25,7 @@ import type { TriggerChange } from "../../types/markets/trigger_change.ts";
 import type { Rules, Terms } from "./terms.ts";
 
 /** The methods throw ClientError. */
-export interface Venue extends Pick<Client, "send" | "resume" | "watch"> {
+export interface Venue extends Pick<Client, "send" | "resume" | "watch" | "provesTerms"> {
   readonly chainId: string;
   /** The account that signs, and the one whose orders these are. They differ for an agent. */
   readonly signer: string;
@@ -138,6 +138,7 @@ export async function connectVenue(client: Client): Promise<Venue> {
       }
     },
     marginFills: (query) => client.read((rpc) => rpc.call(marginFillsRoute, { ...query, id: owner, count: HISTORY_PAGE_MAX })),
+    provesTerms: client.provesTerms,
     watch: client.watch,
     send: (operations, options = {}) => context.send(operations, options),
     resume(transaction, options) {

@@ -2,13 +2,16 @@
 
 import type { Test } from "tap";
 import { createRpc, createTrader, options, testnetAccount } from "../../../client/index.ts";
-import { sealstone } from "../../../scripts/entries/ccxt.ts";
+import { skipWithout } from "../../../test/support/peers.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { margin as marginApi } from "../../modules/margin/api.ts";
 import { listOp } from "../../modules/options/test/options_fixture.ts";
 import { FAST, openVenue } from "../integrations/ccxt/local_venue.ts";
 
 export const OPEN = { ...FAST, sealed: false };
+/** The options of a test that needs `bot`, which is undefined without CCXT. */
+export const WITH_CCXT = { skip: skipWithout("ccxt") };
+const { sealstone } = WITH_CCXT.skip ? {} : await import("../../../scripts/entries/ccxt.ts");
 const TRADER = 1;
 
 /** Changes every object in a response that has `field`. */
@@ -44,7 +47,7 @@ export async function openLab(t: Test, fixtureOptions = {}) {
     }
     const { chainId } = venue.fixture.ledger;
     return {
-      bot: () => new sealstone({ ...venue.configOf(TRADER), options: { ...FAST, chainId, client: { fetch } } }),
+      bot: sealstone && (() => new sealstone({ ...venue.configOf(TRADER), options: { ...FAST, chainId, client: { fetch } } })),
       client: venue.clientOf(TRADER, { chainId, fetch, deadlineMs: 300, ...more }).use(options),
       trader: () =>
         createTrader({

@@ -22,8 +22,8 @@ t.test("CL61: a false best price chooses neither the size nor the limit of a mar
   const sale = { market: "BTC-PERP", ...OPEN };
   const { client, bot, trader } = behind(bidAt(9_000));
   t.match(await client.margin.preview({ market: "BTC-PERP", side: "sell", value: "500" }), { size: "5.00", price: "97.02" });
-  await bot().createOrder("BTC/USD:USD", "market", "sell", 5);
-  t.match(await client.margin.sell({ ...sale, value: "500" }), { filled: "0.00" });
+  t.match(await client.margin.sell({ ...sale, value: "500" }), { filled: "1.00" });
+  await bot?.().createOrder("BTC/USD:USD", "market", "sell", 5);
   t.match(await trader().take({ market: BTC, subaccount: 1, side: "sell", size: 500, id: 1 }, { isSealed: false }), {
     status: { code: 0 },
   });
@@ -70,7 +70,7 @@ t.test("CL61: a market order in spot stays near the last trades, by a margin tha
   const sale = { market: "ETH/USD", size: "5" };
   const { client, bot, trader } = behind(bidAt(9_000));
   t.match(await client.markets.sell({ ...sale, ...OPEN }), { filled: "1.00" });
-  await bot().createOrder("ETH/USD", "market", "sell", 5);
+  await bot?.().createOrder("ETH/USD", "market", "sell", 5);
   t.match(await trader().take({ market: SPOT, side: "sell", size: 500, id: 1 }, { isSealed: false }), { status: { code: 0 } });
   t.match(await clientOf(2).markets.orders(), [{ price: "91.00", size: "100.00" }]);
   const limitOf = async (lies) => (await behind(lies).client.markets.preview({ ...sale, side: "sell" })).price;
@@ -101,7 +101,7 @@ t.test("CL47: no false book stops a market order", async (t) => {
         spot: () => client.markets[side]({ market: "ETH/USD", size: "1" }),
         perpetual: () => client.margin[side]({ market: "BTC-PERP", size: "1" }),
         value: () => client.margin[side]({ market: "BTC-PERP", value: "100" }),
-        ccxt: () => bot().createOrder("ETH/USD", "market", side, 1),
+        ...(bot && { ccxt: () => bot().createOrder("ETH/USD", "market", side, 1) }),
       };
       for (const [name, call] of Object.entries(calls)) {
         paths.length = 0;

@@ -5,7 +5,7 @@ import { requireShard } from "../../client/markets/proven_shard.ts";
 import { connectVenue } from "../../integrations/orders/venue.ts";
 import { placedOfOrder } from "../../modules/margin/client/order_terms.ts";
 import { performWith } from "../../modules/margin/panel/signing.ts";
-import { OPEN, openLab, openThinBook, SELL } from "./lying_lab.ts";
+import { OPEN, openLab, openThinBook, SELL, WITH_CCXT } from "./lying_lab.ts";
 
 const perpetualIn = ({ markets }) => markets.find(({ contract }) => contract?.feed === "BTC/USD");
 const spotIn = ({ markets }) => markets.find(({ clearing }) => clearing === undefined);
@@ -116,7 +116,7 @@ t.test("CL47: an encrypted order is not sent if only a second list of the market
   }
 });
 
-t.test("CL60: CCXT's edit keeps the true terms of an order or a trigger that it has not placed", async (t) => {
+t.test("CL60: CCXT's edit keeps the true terms of an order or a trigger that it has not placed", WITH_CCXT, async (t) => {
   const { honest, behind } = await openThinBook(t);
   const { id } = await honest.markets.sell({ ...SELL, mode: "postOnly" });
   await honest.margin.sell({ market: "BTC-PERP", size: "1", price: "100", ...OPEN });
@@ -161,7 +161,7 @@ t.test("CL47: a false shard causes no transfer before an encrypted order", async
   await t.resolves(requireShard(client, { market: markets[0].market, shard: 0 }));
 });
 
-t.test("CL47: neither a gateway nor CCXT sends an encrypted order that only a second list has the market for", async (t) => {
+t.test("CL47: neither a gateway nor CCXT sends an encrypted order that only a second list has the market for", WITH_CCXT, async (t) => {
   const { behind } = await openLab(t);
   let hiddenCount = 0;
   const hide = ({ markets }) => hiddenCount-- > 0 && markets.splice(markets.findIndex(({ contract }) => contract?.feed === "ETH/USD"));

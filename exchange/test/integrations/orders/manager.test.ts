@@ -306,3 +306,19 @@ t.test("OM16: a new or larger stop waits for earlier takers, but not for later o
   t.match([stuck.order.state, venue.signed.at(-1).options], ["pending", { sealed: false }]);
   crash();
 });
+
+t.test("OM1: an order that a node rejects and runs is reported as accepted", async (t) => {
+  const venue = Object.assign(new MarginVenue(t), { provesTerms: true });
+  const send = venue.send.bind(venue);
+  venue.send = async (...given) => {
+    venue.isForgetful = true;
+    await send(...given).catch(() => undefined);
+    venue.isForgetful = false;
+    const retry = () => venue.resume(Uint8Array.of(0, 0));
+    throw new ClientError("refused", { type: "unfinished", reason: "insufficientForFee", isRejected: true, retry });
+  };
+  const { orders, updates, crash } = await startManager(t, venue);
+  t.equal(await orders.place({ terms: BUY, data: "bid" }).result, undefined);
+  t.strictSame([updates, venue.openOrders.length], [["bid accepted"], 1]);
+  crash();
+});
