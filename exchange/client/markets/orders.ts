@@ -10,6 +10,7 @@ import type {
   WaitOptions,
 } from "../../../client/modules/interface.ts";
 import { ownOpening } from "../../../client/modules/own_opening.ts";
+import { willSeal } from "../../../client/modules/will_seal.ts";
 import { callOf, shareWithTurn } from "../../../client/modules/turns.ts";
 import type { PreparedTransaction } from "../../../client/open.ts";
 import { parsePercent } from "../../../client/units.ts";
@@ -62,8 +63,8 @@ export interface OrderRequest extends OrderTerms, OperationOptions {
   readonly id?: number | undefined;
   /** The block time at which the order expires, in ms since 1970. */
   readonly tillMs?: number | undefined;
-  /** False fails the order if the subaccount is short. By default the same transaction deposits what is missing. On a
-   *  chain with shards an earlier one may bring it to the market's shard, which shows its asset and amount before the order is final. */
+  /** False fails the order if the subaccount is short. By default the same transaction deposits what is missing. Money from
+   *  another shard needs an earlier transaction, which shows its asset and amount. An encrypted order sends that only with true. */
   readonly deposit?: boolean | undefined;
 }
 
@@ -93,6 +94,8 @@ const ORDER_KEYS = [...TERMS_KEYS, "mode", "id", "tillMs", "deposit", ...SEND_KE
 const RACES = ["subaccountExists", "freeTooLow", "otherShard"];
 const ATTEMPTS_MAX = 3;
 const IS_PUBLIC = "The order was encrypted and is public now, so it was not sent again. Others may trade ahead of another one like it.";
+const NEEDS_TRANSFER =
+  "The market's shard lacks the money, and a transfer would give the encrypted order away. Transfer ahead with `shards transfer`, or send the order unencrypted.";
 const PREVIEW_DEPTH = 100;
 
 type SentOperation = Operation | ModuleOperation;
@@ -137,7 +140,7 @@ export async function placeDecimalOrder(
       // CL47: reading one balance would show the side of an encrypted order.
       const isChecked = hold.deposited > 0 && (available !== undefined || options.sealed === false);
       const isCold = isChecked && (await requireFunds(context, asset, { needed: unitsOf(asset, hold.deposited), available, promised }));
-      if (earlier.length > 0) await transferFirst(context, { market: market.market, shard: hold.shard, earlier }, options);
+      if (earlier.length > 0) await transferFirst(context, { market: market.market, shard: hold.shard, earlier, deposit }, options);
       const receipt = await sendAndProveRace(context, operations, {
         ...options,
         ...(options.sealed === false ? {} : { spareSlots, debits: isCold ? [asset.asset] : undefined }),
@@ -214,14 +217,15 @@ function reserveOf(market: MarketInfo, { side, price, size }: Replaced & { reado
     .grains;
 }
 
-/** CL47: a transfer shows the order's asset and amount. So an encrypted order follows only one that is proven to have run, for the proven
- *  shard of its market. A node could otherwise cause one at will. */
+/** CL47: a transfer shows the order's asset and amount. A node can cause one by hiding money, so an encrypted order sends one only if
+ *  its caller asks. It then follows only one that is proven to have run, for the proven shard of its market. */
 async function transferFirst(
   context: MarketsContext,
-  { earlier, ...place }: Pick<Funding, "earlier"> & Readonly<Record<"market" | "shard", number>>,
+  { earlier, deposit, ...place }: Pick<Funding, "earlier"> & Pick<OrderRequest, "deposit"> & Readonly<Record<"market" | "shard", number>>,
   options: OperationOptions,
 ): Promise<void> {
   const { client } = context;
+  if (deposit !== true && (await willSeal(client, options))) throw notSent("freeTooLow", NEEDS_TRANSFER);
   if (options.sealed === false || !client.provesTerms)
     return awaitTransfers(sendAndProveRace(context, earlier, { ...beforehand(options), isRepeated: () => true }));
   await requireShard(client, place);

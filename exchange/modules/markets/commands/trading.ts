@@ -174,7 +174,8 @@ async function trade(side: Side, options: InputOf<typeof TRADE> & { readonly siz
     const preview = await client.markets.preview({ ...terms, side });
     return print(options, preview, describePreview(market, preview));
   }
-  const how = { deposit: options.deposit, prove: false, sealed: options.open === true ? false : undefined };
+  // The flag can only refuse deposits. True would also allow a transfer before an encrypted order.
+  const how = { deposit: options.deposit ? undefined : false, prove: false, sealed: options.open === true ? false : undefined };
   if (options.visible !== undefined) {
     const slices = { side, ...sliceTermsOf(options), visible: options.visible, subaccount };
     return followIceberg((signal) => client.markets.iceberg({ ...words, ...how, ...slices, signal }), { market, side, json: options.json });
