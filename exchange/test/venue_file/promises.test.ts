@@ -331,7 +331,7 @@ t.test("SH5: the planner's key moves markets, and has no other power", async (t)
   t.same([move("ann", 1), move("bob", BTC.market), move("bob", 1), move("bob", 1)], ["notPlanner", "staysOnHub", "ok", "moveTooSoon"]);
 });
 
-t.test("VM7: a call that names its fuel is not simulated", async (t) => {
+t.test("VM7: a call that is encrypted or names its fuel is not simulated", async (t) => {
   const simulated = [];
   const status = async () => ({ ok: true, value: { gasPrice: 1, cellDeposit: 1n } });
   async function view({ input }) {
@@ -340,10 +340,12 @@ t.test("VM7: a call that names its fuel is not simulated", async (t) => {
   }
   const raw = { status, view, operations: { call: (fields) => fields } };
   const reader = { raw, methods: async () => new Map([["run", undefined]]), encode: async (_, { input }) => input };
-  const client = { account: idOf("bob"), asset: async () => ({ asset: 1, symbol: "USD", decimals: 6 }) };
-  await prepareCall({ client, reader }, "script", "run", { input: Uint8Array.of(1) });
-  await prepareCall({ client, reader }, "script", "run", { input: Uint8Array.of(2), fuel: 50_000 });
-  t.same(simulated, [1]);
+  const chain = async () => ({ genesis: { parameters: { sealingSuite: 1 } } });
+  const client = { account: idOf("bob"), chain, asset: async () => ({ asset: 1, symbol: "USD", decimals: 6 }) };
+  await prepareCall({ client, reader }, "script", "run", { input: Uint8Array.of(1) }, { sealed: false });
+  await prepareCall({ client, reader }, "script", "run", { input: Uint8Array.of(2), fuel: 50_000 }, { sealed: false });
+  const { operation } = await prepareCall({ client, reader }, "script", "run", { input: Uint8Array.of(3) });
+  t.same([simulated, operation.fuel], [[1], 1_000_000]);
 });
 
 t.test("VM4: a runtime with too little stack stops before any program runs", { skip: "Deno" in globalThis && "Node's flag" }, async (t) => {

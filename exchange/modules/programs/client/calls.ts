@@ -7,12 +7,14 @@ import { fail } from "../../../../client/modules/failures.ts";
 import type { ModuleOperation, OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
 import { amountOf } from "../../../../client/modules/payments.ts";
 import { idOf, type Session } from "../../../../client/modules/session.ts";
+import { willSeal } from "../../../../client/modules/will_seal.ts";
 import { meantHint } from "../../../../types/near.ts";
 import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
 import type { MethodDescription } from "../wire/arguments.ts";
 import * as limits from "../wire/limits.ts";
 import { adaptCode } from "../wire/wasm/adapter.ts";
 import type { ProgramArguments, ProgramClient, ProgramOutput, ProgramTerms } from "./interface.ts";
+import { cellDepositOf, gasPriceMaxOf } from "./prices.ts";
 import { accountOf, hashOf, nameOf, type ProgramReader, readValue, refusal } from "./reads.ts";
 
 export interface Parts {
@@ -32,10 +34,10 @@ type Trial = (tried: Given & { readonly caller: string }) => ReturnType<ProgramR
 const ARGUMENT_KEYS = ["args", "input", "pay"];
 const TERM_KEYS = [...ARGUMENT_KEYS, "fuel", "depositMax"];
 const NOBODY = "0".repeat(64);
-/** Gas may cost so many times its present price when the operation runs. */
-const PRICE_FACTOR = 4;
+/** VM7: the fuel of an encrypted call that names none. All of it is paid, so it is a tenth of the most. */
+const UNTRIED_FUEL = 1_000_000;
 /** VM12: the most that a call agrees to if its user names no limit. A trial is no limit, since the program decides what that takes. */
-const DEPOSITS_MAX = { untried: { cells: 8n, timerFuel: 1_000_000 }, tried: { cells: 64n, timerFuel: limits.FUEL_MAX } };
+const DEPOSITS_MAX = { namedFuel: { cells: 8n, timerFuel: 1_000_000 }, defaultFuel: { cells: 64n, timerFuel: limits.FUEL_MAX } };
 
 const senderOf = ({ client }: Parts): string =>
   client.account ?? orThrow<never>(fail("noAccount"), { what: "Nothing was sent", type: "notSent" });
@@ -65,6 +67,7 @@ export async function upload(parts: Parts, original: Uint8Array, options?: Opera
   const { isOpen, deployers, gasPrice, codes } = await statusOf(parts);
   if (!isOpen && !deployers.some((id) => id === owner)) throw refusal("The code was not sent", "notDeployer");
   if (codes >= limits.CODES_MAX) throw refusal("The code was not sent", "tooManyCodes");
+  const gasPriceMax = await gasPriceMaxOf(parts, "The code was not sent", gasPrice);
   const open = { sealed: false, ...options };
   const send = (offset: number, bytes: Uint8Array) => client.send([raw.operations.upload({ offset, bytes })], { ...open, prove: false });
   for (let offset = 0; offset < code.length; offset += limits.CHUNK_BYTES_MAX)
@@ -74,7 +77,7 @@ export async function upload(parts: Parts, original: Uint8Array, options?: Opera
     await send(0, new Uint8Array(0));
     throw refusal("The code was not installed, and its deposit is back", "badCode", why);
   }
-  await client.send([raw.operations.install({ gasPriceMax: PRICE_FACTOR * gasPrice, hash })], open).catch((error: unknown) => {
+  await client.send([raw.operations.install({ gasPriceMax, hash })], open).catch((error: unknown) => {
     // Somebody else was faster.
     if (!(error instanceof ClientError) || error.reason !== "codeExists") throw error;
     return send(0, new Uint8Array(0));
@@ -92,25 +95,30 @@ export async function deploy(parts: Parts, ...[deployment, options]: Parameters<
   const code =
     typeof deployment.code === "string" ? hashOf(deployment.code, "The hash of code") : await upload(parts, deployment.code, options);
   const given = await givenOf(parts, (await reader.methodsOfCode(code)).get("init"), deployment);
-  const terms = await priced(parts, { subject, terms: deployment, given }, (tried) => raw.viewCreation({ code, name, ...tried }));
-  const receipt = await client.send([raw.operations.create({ code, name, ...terms })], { ...options, debits: debitsOf(given) });
+  const trial: Trial = (tried) => raw.viewCreation({ code, name, ...tried });
+  const terms = await priced(parts, { subject, terms: deployment, given, options }, trial);
+  const receipt = await client
+    .send([raw.operations.create({ code, name, ...terms })], { ...options, debits: debitsOf(given) })
+    .catch(explainWith(parts, terms, trial));
   return { ...receipt, name, account, code };
 }
 
-export async function prepareCall(parts: Parts, name: string, method: string, terms: ProgramTerms = {}) {
+/** Without `options` the operation counts as encrypted, as `send` would have it. */
+export async function prepareCall(parts: Parts, ...[name, method, terms = {}, options]: Parameters<ProgramClient["call"]>) {
   const { raw } = parts.reader;
   checkKeys(terms, TERM_KEYS, 'call("vault", "deposit", { pay: "10 USD" })');
   const [program, description] = [accountOf(name), await descriptionOf(parts, name, method)];
   const given = await givenOf(parts, description, terms);
   const subject = `${method} of ${show(name)} was not sent`;
-  const fields = await priced(parts, { subject, terms, given }, (tried) => raw.view({ program, method, ...tried }));
+  const trial: Trial = (tried) => raw.view({ program, method, ...tried });
+  const fields = await priced(parts, { subject, terms, given, options }, trial);
   const operation: ModuleOperation = raw.operations.call({ program, method, ...fields });
-  return { operation, description, debits: debitsOf(given) };
+  return { operation, description, debits: debitsOf(given), explain: explainWith(parts, fields, trial) };
 }
 
 export async function call(parts: Parts, ...[name, method, terms, options]: Parameters<ProgramClient["call"]>) {
-  const { operation, description, debits } = await prepareCall(parts, name, method, terms);
-  const receipt = await parts.client.send([operation], { ...options, debits });
+  const { operation, description, debits, explain } = await prepareCall(parts, name, method, terms, options);
+  const receipt = await parts.client.send([operation], { ...options, debits }).catch(explain);
   // The call has happened, so a failed read must not look like its failure.
   const output = await outputOf(parts, receipt, description).catch((error: unknown) => {
     if (!(error instanceof ClientError)) throw error;
@@ -157,25 +165,41 @@ async function tryOut(subject: string, tried: Parameters<Trial>[0], trial: Trial
   throw refusal(subject, outcome?.result ?? "programNotFound", outcome?.message);
 }
 
-/** The fields of an operation, with what the caller has left out from a trial. */
-async function priced(
-  parts: Parts,
-  request: { readonly subject: string; readonly terms: ProgramTerms; readonly given: Given },
-  trial: Trial,
-) {
-  const { subject, terms, given } = request;
+/** The chain stores no reason for a trap, so a trial adds one. Only a proven failure shows that the call is public by now. */
+const explainWith =
+  (parts: Parts, { input, asset, amount, fuel }: Given & { readonly fuel: number }, trial: Trial) =>
+  async (error: unknown): Promise<never> => {
+    if (!(error instanceof ClientError) || error.reason !== "trapped" || input.length > limits.VIEW_INPUT_BYTES_MAX) throw error;
+    const { message, type, reason, receipt, mayBePublic } = error;
+    if (receipt === undefined || receipt.proven === "none") throw error;
+    const read = await trial({ input, asset, amount, caller: senderOf(parts) });
+    const tried = read.ok ? read.value : undefined;
+    const why = tried?.result === "ok" && tried.fuelUsed > fuel ? `It needs ${tried.fuelUsed} fuel. Give fuel or --fuel` : tried?.message;
+    if (!why) throw error;
+    const { advice } = refusal("", reason, why);
+    throw new ClientError(`${message} A trial says: ${advice}`, { type, reason, advice, receipt, mayBePublic });
+  };
+
+interface Pricing {
+  readonly subject: string;
+  readonly terms: ProgramTerms;
+  readonly given: Given;
+  readonly options: OperationOptions | undefined;
+}
+
+/** The fields of an operation, with what the caller has left out. CL47: a trial would show an encrypted call to the node. */
+async function priced(parts: Parts, { subject, terms, given, options }: Pricing, trial: Trial) {
   const caller = senderOf(parts);
   if (terms.fuel !== undefined && !(Number.isInteger(terms.fuel) && terms.fuel > 0 && terms.fuel <= limits.FUEL_MAX))
     throw inputError(`\`fuel\` is a whole number from 1 to ${limits.FUEL_MAX}, not ${show(terms.fuel)}.`);
   const limit = terms.depositMax === undefined ? undefined : await unitsOf(parts, terms.depositMax);
   const feeAsset = await parts.client.asset();
   if (limit !== undefined && limit.asset !== feeAsset.asset) throw inputError(`Deposits are paid in ${feeAsset.symbol}.`);
-  const [{ gasPrice, cellDeposit }, tried] = await Promise.all([
-    statusOf(parts),
-    terms.fuel === undefined ? tryOut(subject, { ...given, caller }, trial) : undefined,
-  ]);
-  const gasPriceMax = PRICE_FACTOR * gasPrice;
-  const { cells, timerFuel } = DEPOSITS_MAX[tried === undefined ? "untried" : "tried"];
+  const isTried = terms.fuel === undefined && !(await willSeal(parts.client, options));
+  const [status, tried] = await Promise.all([statusOf(parts), isTried ? tryOut(subject, { ...given, caller }, trial) : undefined]);
+  const gasPriceMax = await gasPriceMaxOf(parts, subject, status.gasPrice);
+  const cellDeposit = limit === undefined ? await cellDepositOf(parts, subject, status.cellDeposit) : 0n;
+  const { cells, timerFuel } = DEPOSITS_MAX[terms.fuel === undefined ? "defaultFuel" : "namedFuel"];
   const most = limit?.units ?? cells * cellDeposit + BigInt(limits.gasOfFuel(timerFuel)) * BigInt(gasPriceMax);
   if (tried !== undefined && tried.deposit > most) {
     const taken = describeUnits(tried.deposit, feeAsset);
@@ -183,7 +207,7 @@ async function priced(
   }
   const expected = tried === undefined || limit !== undefined ? most : 2n * (tried.deposit + cellDeposit);
   const depositMax = expected < most ? expected : most;
-  const fuel = terms.fuel ?? Math.min(limits.FUEL_MAX, Math.ceil(1.2 * (tried?.fuelUsed ?? 0)));
+  const fuel = terms.fuel ?? (tried === undefined ? UNTRIED_FUEL : Math.min(limits.FUEL_MAX, Math.ceil(1.2 * tried.fuelUsed)));
   return { ...given, gasPriceMax, fuel, depositMax };
 }
 

@@ -14,13 +14,13 @@ export interface ProgramArguments {
   readonly pay?: string | undefined;
 }
 
-/** What a call may cost. Unless `fuel` is given, the client first tries the call at a node, which so sees it even if it is sealed. */
+/** What a call may cost. An unencrypted call without `fuel` is first tried at a node. An encrypted one never is. */
 export interface ProgramTerms extends ProgramArguments {
-  /** All of it is paid. Default: a fifth more than the trial has used. */
+  /** All of it is paid. Default: a fifth more than the trial has used, or a million for an encrypted call. */
   readonly fuel?: number | undefined;
-  /** The most that the program may take for new storage slots and its timer, as a decimal of the fee asset. Default: twice what the trial
-   *  has taken and two storage slots more, up to 64 storage slots and the largest timer; without a trial, eight storage slots and a timer
-   *  of a million fuel. */
+  /** The most that the program may take for new storage slots and its timer, as a decimal of the fee asset. Default: 64 storage slots
+   *  and the largest timer, and at most twice what a trial has taken and two storage slots more. With `fuel`: eight storage slots and a
+   *  timer of a million fuel. */
   readonly depositMax?: string | undefined;
 }
 
@@ -72,9 +72,9 @@ export interface ProgramClient {
   upload(code: Uint8Array, options?: OperationOptions): Promise<string>;
   /** Uploads the code if need be, creates a program from it, and runs its `init`. */
   deploy(deployment: ProgramDeployment, options?: OperationOptions): Promise<Receipt & Pick<ProgramRecord, "name" | "account" | "code">>;
-  /** Runs a method. If the trial fails, nothing is sent, and the error has the program's reason. */
+  /** Runs a method. If it fails, the error has the program's reason. If a trial fails, nothing is sent. */
   call(program: string, method: string, terms?: ProgramTerms, options?: OperationOptions): Promise<ProgramReceipt>;
-  /** The same unsent, for `client.send`, which links it to other operations. */
+  /** The same unsent, for `client.send`, which links it to other operations. It counts as encrypted if the chain can encrypt. */
   operation(program: string, method: string, terms?: ProgramTerms): Promise<ModuleOperation>;
   /** Runs a method at one node, without effects or fees. The caller is this client's account unless another is named. */
   view(

@@ -80,8 +80,8 @@ const withInput = (command: Command): Command =>
 
 const withTerms = (command: Command): Command =>
   withInput(withSigner(command))
-    .option("--fuel <fuel>", "all of it is paid (default: a fifth more than a trial uses)")
-    .option("--deposit-max <amount>", "the most that the program may take for new cells and its timer (default: by the trial)")
+    .option("--fuel <fuel>", "all of it is paid (default: a million, or by a trial with --no-sealed)")
+    .option("--deposit-max <amount>", "the most that the program may take for new cells and its timer (default: about 64 cells)")
     .option("--no-sealed", "let everybody read the call before its position is final");
 
 const withMethod = (command: Command): Command =>

@@ -44,7 +44,7 @@ t.test("programs on a validator", { skip: "Deno" in globalThis && "real processe
     const { account } = await json("deploy", file, "asset=eth", "--from", "0", "--no-sealed");
     t.match((await json("call", "vault", "deposit", "--pay", "0.5 ETH", "--from", "2")).result.shares, /^50+$/);
     t.has(await json("view", "vault", "sharesOf", "owner=2"), { result: { worth: "0.5 ETH" } });
-    t.match(await refusal("call", "vault", "deposit", "--pay", "1 USD", "--from", "2"), /not sent \(trapped\): pay in the vault's asset/);
+    t.match(await refusal("call", "vault", "deposit", "--pay", "1 USD", "--from", "2"), /\(trapped\).*A trial says: pay in the vault's asset/);
     t.match(await refusal("call", "vault", "depsit", "--from", "2"), /deposit/);
     t.match(await refusal("view", "vault", "withdraw", "shares=1.5"), /shares: /i);
     t.match(await refusal("view", "nothing", "totals"), /programNotFound/);
@@ -90,6 +90,30 @@ t.test("programs on a validator", { skip: "Deno" in globalThis && "real processe
     await t.rejects(scaling.operation("vault", "withdraw", terms), { reason: "badInput", message: /does not describe/ });
     const [vault, script] = [await client.program.show("vault"), await client.program.show("script")];
     await t.rejects(misled(vault.code, script.code).methods("vault"), { reason: "wrongRoot" });
+  });
+
+  await t.test("VM7, VM12: a node sees no encrypted call, and its prices lift no limit", async (t) => {
+    const { chainId } = await client.chain();
+    const requested = [];
+    function behind(prices) {
+      async function lying(address, init) {
+        requested.push(address);
+        const response = await fetch(address, init);
+        if (!/programs.*status/.test(address)) return response;
+        const body = await response.json();
+        return Response.json({ ...body, output: { ...body.output, ...prices } }, response);
+      }
+      return createClient({ url: net.url, chainId, account: testnetAccount(1), fetch: lying }).use(program).program;
+    }
+    const terms = { input: steps.put(3, 1) };
+    await behind({}).call("script", "run", terms);
+    t.notMatch(requested.join(), /view/);
+    const operationAt = (prices, more) => behind(prices).operation("script", "run", { ...terms, ...more });
+    for (const prices of [{ gasPrice: 1e9 }, { cellDeposit: "1000000000000" }])
+      await t.rejects(operationAt(prices), { type: "notSent", reason: "unprovenTerms" });
+    t.same(await operationAt({ gasPrice: 0, cellDeposit: "0" }), await operationAt({}));
+    await t.resolves(operationAt({ cellDeposit: "1000000000000" }, { depositMax: "1" }));
+    await t.rejects(behind({}).call("script", "run", { ...terms, fuel: 30_000 }), { reason: "trapped", advice: /needs \d+ fuel/ });
   });
 
   await t.test("VM9: the page lists programs and calls, and tries a method", { skip: hasNoBrowser }, async (t) => {
