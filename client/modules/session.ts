@@ -25,6 +25,8 @@ export interface ClientOptions
   readonly urls?: readonly string[] | undefined;
   /** The only thing that the client trusts. Without it, the first node that answers chooses the chain, and so the validators and assets. */
   readonly chainId?: string | undefined;
+  /** The chain on which the account's private money was written, if this one has taken it over. This chain can then learn its amounts. */
+  readonly earlierChain?: string | undefined;
   /** Signs and pays fees: a signer, a 32-byte seed as bytes or hex, or a recovery key. A client that only reads needs none. */
   readonly account?: Signer | Uint8Array | string | undefined;
   /** How long each stage of a call may wait: for a usable node, for the result, and for its proof. Default: 30 s. */
@@ -56,6 +58,7 @@ const OPTION_KEYS = [
   "url",
   "urls",
   "chainId",
+  "earlierChain",
   "account",
   "checkpoint",
   "firstCheckpoint",
@@ -89,7 +92,8 @@ export function createSession(given: ClientOptions, barrier: Barrier = () => Pro
   if (urls.length === 0 || !urls.every((url) => typeof url === "string"))
     throw inputError(`\`url\` must be a string such as "${DEFAULT_URL}", or a list of at least one.`);
   const chainId = given.chainId === undefined ? undefined : idOf<ChainId>(given.chainId, "chainId");
-  const options = { ...given, deadlineMs, requestDeadlineMs };
+  const earlierChain = given.earlierChain === undefined ? undefined : idOf<ChainId>(given.earlierChain, "earlierChain");
+  const options = { ...given, earlierChain, deadlineMs, requestDeadlineMs };
   const connected: Node[] = [];
   const nodes = createNodes({ ...options, urls, chainId, onConnected: (node) => connected.push(node) });
   const seen = new SeenHeights();

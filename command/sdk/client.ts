@@ -45,10 +45,14 @@ export function clientOf(
   const { chain: chainId } = choice;
   if (chainId !== undefined && parseId(chainId) === undefined)
     throw usageFailure(`--chain must be a chain id of 64 hex digits, not ${JSON.stringify(chainId)}`);
+  const earlierChain = process.env.SEALSTONE_EARLIER_CHAIN?.trim() || undefined;
+  if (earlierChain !== undefined && parseId(earlierChain) === undefined)
+    throw usageFailure("SEALSTONE_EARLIER_CHAIN must be a chain id of 64 hex digits");
   const checkpoint = checkpointOf(choice);
   const client = createClient({
     url: [choice.node, ...(choice.others ?? [])].map((node) => baseUrlOf(node)),
     chainId,
+    earlierChain,
     checkpoint,
     firstCheckpoint: choice.firstCheckpoint,
     account,

@@ -10,8 +10,8 @@ import type {
   WaitOptions,
 } from "../../../client/modules/interface.ts";
 import { ownOpening } from "../../../client/modules/own_opening.ts";
-import { willSeal } from "../../../client/modules/will_seal.ts";
 import { callOf, shareWithTurn } from "../../../client/modules/turns.ts";
+import { willSeal } from "../../../client/modules/will_seal.ts";
 import type { PreparedTransaction } from "../../../client/open.ts";
 import { parsePercent } from "../../../client/units.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";

@@ -41,7 +41,13 @@ t.test("OM9: a pending order fails only with a proof", async (t) => {
     /** Without a proof, the node says at once that the order has failed. */
     function errorOf(isNever: boolean): ClientError {
       const retry = ({ prove }) => Promise.reject(errorOf(hasProof || !prove));
-      return new ClientError("refused", { type: "unfinished", reason: "expired", mayHappenUntil: isNever ? "never" : 300, isRejected, retry });
+      return new ClientError("refused", {
+        type: "unfinished",
+        reason: "expired",
+        mayHappenUntil: isNever ? "never" : 300,
+        isRejected,
+        retry,
+      });
     }
     const sent = new SentOrders();
     t.equal(await sent.send({ send: () => Promise.reject(errorOf(false)) }, { order, provesFailure: true }), "pending");

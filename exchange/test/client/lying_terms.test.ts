@@ -154,7 +154,8 @@ t.test("CL60: the screen resizes exits at their true prices, and changes no orde
 t.test("CL47: hidden money causes no transfer before an encrypted order", async (t) => {
   const { behind } = await openLab(t);
   const hide = (state) => JSON.parse(JSON.stringify(state).replaceAll('"holdings":', '"holdings":[],"hidden":'));
-  const moved = (state) => Object.assign(state, hide(state), { hasShards: true, prices: [1, 2, 3].map((market) => ({ market, shard: 1 })) });
+  const moved = (state) =>
+    Object.assign(state, hide(state), { hasShards: true, prices: [1, 2, 3].map((market) => ({ market, shard: 1 })) });
   for (const trust of [{}, { chainId: undefined }]) {
     const { client, paths } = behind({ "/pretrade": moved }, trust);
     await t.rejects(client.markets.sell({ ...SELL, sealed: undefined }), { type: "notSent", reason: "freeTooLow" });

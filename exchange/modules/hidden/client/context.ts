@@ -6,21 +6,19 @@ import { ClientError, inputError, orThrow, show } from "../../../../client/modul
 import type { ModuleClient, ModuleOperation, OperationOptions, Receipt, TransactionOptions } from "../../../../client/modules/interface.ts";
 import type { Session } from "../../../../client/modules/session.ts";
 import type { PreparedTransaction } from "../../../../client/open.ts";
-import { OLD_SEED_ADVICE, viewSignersOf } from "../../../../client/rekey/present_key.ts";
 import type { Signer } from "../../../../client/signer.ts";
-import { bytesEqual, fromHex } from "../../../../types/bytes.ts";
+import { fromHex } from "../../../../types/bytes.ts";
 import { modulesRoute } from "../../../../types/rpc/module_routes.ts";
-import { TAGS } from "../../../../types/votes/signing.ts";
 import { formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
 import { MarketsContext } from "../../../client/markets/context.ts";
 import { MarginContext } from "../../margin/client/context.ts";
 import { proveListing } from "../../margin/client/reads.ts";
 import { type AuctionRecord, hidden as api } from "../api.ts";
-import { viewKeyOf } from "../crypto/notes.ts";
 import { BAND_RATES, type Band } from "../wire/terms.ts";
 import { type ProvenMember, type ProvenPool, ProvenReader, type Report, wrongPool } from "./proven.ts";
+import { signBy, type Use, ViewKeys } from "./view_keys.ts";
 import { isPaused, marketOfPool, type Output, type StoredPool } from "./views.ts";
-import { type NotedAccount, restoreWallet, type Wallet } from "./wallet.ts";
+import type { NotedAccount, Wallet } from "./wallet.ts";
 
 /** A pool's number, or the symbol of its market, which means that market's newest pool. */
 export type PoolName = string | number;
@@ -65,8 +63,7 @@ export class HiddenContext extends MarketsContext {
   readonly #session: Session;
   /** The catalog's entries whose symbols and decimals are proven. */
   readonly #provenMarkets = new WeakSet<MarketInfo>();
-  /** The present key's first. */
-  #viewKeys: readonly Uint8Array[] | undefined;
+  #viewKeys: ViewKeys | undefined;
 
   constructor(client: Client, session: Session) {
     super(client);
@@ -110,7 +107,7 @@ export class HiddenContext extends MarketsContext {
     return { stored, height, market: await this.lookUp((catalog) => marketOfPool(catalog, stored)) };
   }
 
-  async readOwn(pool: number): Promise<OwnState> {
+  async readOwn(pool: number, use: Use = {}): Promise<OwnState> {
     const { account: owner, proven } = this;
     const report = await proven.report(pool);
     const record = await proven.pool(report);
@@ -120,7 +117,7 @@ export class HiddenContext extends MarketsContext {
       isMargin ? proven.marginAccount(report, owner) : proven.account(report, owner),
       isMargin ? null : proven.auction(report),
     ]);
-    return { stored: { ...record, auction }, market, member, wallet: await this.#restore(record, member), report };
+    return { stored: { ...record, auction }, market, member, wallet: await this.#restore(record, member, use), report };
   }
 
   /** As `readOwn`, for an account that exists. */
@@ -211,33 +208,11 @@ export class HiddenContext extends MarketsContext {
     return wrongPool(pool);
   }
 
-  async #restore(stored: ProvenPool, account: NotedAccount | undefined): Promise<Wallet> {
+  async #restore(stored: ProvenPool, account: NotedAccount | undefined, use: Use): Promise<Wallet> {
     const { chainId } = await this.client.chain();
-    this.#viewKeys ??= await Promise.all(viewSignersOf(this.signer).map(deriveViewKey));
-    const scope = { chainId, pool: stored.pool, key: fromHex(stored.key) };
-    for (const viewKey of this.#viewKeys) {
-      const wallet = restoreWallet({ scope, owner: this.account, viewKey }, account);
-      // AK12: the next note is for the present key alone.
-      if (wallet !== undefined) return { ...wallet, viewKey: this.#viewKeys[0] as Uint8Array };
-    }
-    const advice = `Try another node. If all agree, the note was written by another wallet or signer: use that one. ${OLD_SEED_ADVICE}`;
-    throw new ClientError(`The note of your account in pool ${stored.pool} does not open it. ${advice}`, {
-      type: "read",
-      reason: "wrongNote",
-      advice,
-    });
+    this.#viewKeys ??= new ViewKeys(this.signer, this.#session.options.earlierChain);
+    return this.#viewKeys.restore({ scope: { chainId, pool: stored.pool, key: fromHex(stored.key) }, owner: this.account }, account, use);
   }
-}
-
-const signBy = async (signer: Signer, message: Uint8Array): Promise<Uint8Array> =>
-  new Uint8Array((await signer.sign(new Uint8Array(message))) ?? []);
-
-async function deriveViewKey(signer: Signer): Promise<Uint8Array> {
-  const [first, second] = [await signBy(signer, TAGS.hiddenView), await signBy(signer, TAGS.hiddenView)];
-  if (first.length === 64 && bytesEqual(first, second)) return viewKeyOf(first);
-  throw inputError(
-    "Hidden accounts need a signer that always gives one signature for one message (RFC 8032), since their notes' key comes from it.",
-  );
 }
 
 /** The error that the chain would give, before anything is signed. */

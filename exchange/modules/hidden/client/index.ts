@@ -96,7 +96,7 @@ export const hidden: ClientExtension<"hidden", HiddenClient> = {
       },
       show: async (name) => show(context, await context.numberOf(name)),
       accountDeposit: async (name) => accountDeposit(context, await context.numberOf(name)),
-      account: async (name) => accountViewOf(await context.readOwn(await context.numberOf(name))),
+      account: async (name) => accountViewOf(await context.readOwn(await context.numberOf(name), { onlyShows: true })),
       move: (request) => move(context, request),
       close: (request) => close(context, request),
       order: (request) => order(context, request),

@@ -166,7 +166,13 @@ t.test("VM12: without a limit from its user, the SDK does not agree to whatever 
   const reader = { raw, methods: async () => new Map([["run", undefined]]), encode: async (_, { input }) => input };
   const client = { account: idOf("bob"), asset: async () => ({ asset: USD, symbol: "USD", decimals: 6 }) };
   const withTimers = (count) =>
-    prepareCall({ client, reader }, "script", "run", { input: concatBytes(new Array(count).fill(steps.setTimer(1, 10_000_000))) }, { sealed: false });
+    prepareCall(
+      { client, reader },
+      "script",
+      "run",
+      { input: concatBytes(new Array(count).fill(steps.setTimer(1, 10_000_000))) },
+      { sealed: false },
+    );
   const timer = 20_000n * GAS_PRICE;
   t.equal((await withTimers(1)).operation.depositMax, 2n * (timer + 70n));
   t.equal((await withTimers(3)).operation.depositMax, 4n * timer + 64n * 70n);

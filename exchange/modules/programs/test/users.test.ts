@@ -44,7 +44,10 @@ t.test("programs on a validator", { skip: "Deno" in globalThis && "real processe
     const { account } = await json("deploy", file, "asset=eth", "--from", "0", "--no-sealed");
     t.match((await json("call", "vault", "deposit", "--pay", "0.5 ETH", "--from", "2")).result.shares, /^50+$/);
     t.has(await json("view", "vault", "sharesOf", "owner=2"), { result: { worth: "0.5 ETH" } });
-    t.match(await refusal("call", "vault", "deposit", "--pay", "1 USD", "--from", "2"), /\(trapped\).*A trial says: pay in the vault's asset/);
+    t.match(
+      await refusal("call", "vault", "deposit", "--pay", "1 USD", "--from", "2"),
+      /\(trapped\).*A trial says: pay in the vault's asset/,
+    );
     t.match(await refusal("call", "vault", "depsit", "--from", "2"), /deposit/);
     t.match(await refusal("view", "vault", "withdraw", "shares=1.5"), /shares: /i);
     t.match(await refusal("view", "nothing", "totals"), /programNotFound/);

@@ -55,6 +55,9 @@ export interface OwnAccount {
 
 export const CHOICE_KEYS = ["asset", "rollup", "signal"] as const;
 export const READ = { what: "The private rollup cannot be read" } as const;
+const NO_KEY = "The view key does not come from this signer, whose signatures must be deterministic (RFC 8032).";
+const SUCCESSOR_ADVICE =
+  "On a successor chain that may learn your balance, give the id of the chain on which you opened the account as `earlierChain` (for commands: SEALSTONE_EARLIER_CHAIN).";
 
 export const refusal = (reason: string, advice: string): ClientError =>
   new ClientError(`${advice} (${reason})`, { type: "notSent", reason, advice });
@@ -113,17 +116,32 @@ export async function findOwn(context: Context, rollup: Rollup, signal: AbortSig
   if (id === undefined || found?.value === undefined)
     throw inputError(`You have no account in rollup ${rollup.rollup}. A deposit opens one: sealstone private deposit`);
   const { value: record, height } = found;
-  // AK12: the view key comes from the key that has opened the account.
-  const keys = await Promise.all(viewSignersOf(signerOf(context)).map((signer) => deriveKey(signer, rollup, record.keyNonce)));
-  const key = keys.find((each) => tagOf(each) === record.tag) ?? (record.salt === 0n ? keys[0] : undefined);
-  if (key === undefined)
-    throw inputError(`The view key does not come from this signer, whose signatures must be deterministic (RFC 8032). ${OLD_SEED_ADVICE}`);
+  const key = await findKey(context, rollup, record);
+  if (key === undefined) throw inputError(`${NO_KEY} ${OLD_SEED_ADVICE} ${SUCCESSOR_ADVICE}`);
   const scope = { chainId: rollup.chainId, rollup: rollup.rollup, shape: rollup.shape, version: rollup.version, id };
   return { rollup, scope, record, key, units: unmaskBalance(key, record) + record.waiting, height };
 }
 
-export const deriveKey = async (signer: Signer, { createdOn, rollup }: Rollup, keyNonce: bigint): Promise<bigint> =>
-  viewKeyOf(await signBy(signer, viewKeySigningBytes(createdOn as ChainId, { rollup, keyNonce })));
+/** ZK5: the operator gets the key, so that of another chain is used only if the user names that chain. A chain can claim any `createdOn`.
+ *  AK12: it comes from the key that has opened the account. */
+async function findKey(context: Context, rollup: Rollup, record: AccountRecord): Promise<bigint | undefined> {
+  const { earlierChain } = context.session.options;
+  const keysOn = (chainId: string) =>
+    Promise.all(
+      viewSignersOf(signerOf(context)).map((each) => deriveKey(each, { ...rollup, chainId: chainId as ChainId }, record.keyNonce)),
+    );
+  const fits = (key: bigint): boolean => tagOf(key) === record.tag;
+  const own = await keysOn(rollup.chainId);
+  if (own.some(fits)) return own.find(fits);
+  const earlier = earlierChain ?? rollup.createdOn;
+  const key = earlier === rollup.chainId ? undefined : (await keysOn(earlier)).find(fits);
+  if (key !== undefined && earlierChain === undefined)
+    throw refusal("earlierChain", `Your account was opened on another chain. ${SUCCESSOR_ADVICE}`);
+  return key ?? (record.salt === 0n ? own[0] : undefined);
+}
+
+export const deriveKey = async (signer: Signer, { chainId, rollup }: Rollup, keyNonce: bigint): Promise<bigint> =>
+  viewKeyOf(await signBy(signer, viewKeySigningBytes(chainId, { rollup, keyNonce })));
 
 export function signerOf({ session }: Context): NonNullable<Session["signer"]> {
   if (session.signer === undefined) throw inputError("Give an `account` to `createClient`.");

@@ -249,3 +249,15 @@ t.test("ZK17: after a retirement the operator drops a waiting transfer, and the 
   await stage.settle();
   t.same([await wallets[0].outcome(payment), fixture.rollup().escrow], ["settled", 100n]);
 });
+
+t.test("ZK5: a chain with a copy of another's rollup gets no view key of that chain, unless the user names it", async (t) => {
+  const stage = await openStage(t, { version: 2, people: 2 });
+  const [ada, bob] = stage.fixture.people;
+  const [home, chainId] = [stage.fixture.ledger.chainId, "bb".repeat(32)];
+  await stage.walletOf(ada).deposit({ amount: 1_000n });
+  const asked = stage.requests.length;
+  await t.rejects(stage.walletOf(ada, { chainId }).pay({ to: ada.account, amount: 1n, waitMs: 0 }), { reason: "earlierChain" });
+  t.equal(stage.requests.length, asked);
+  t.has(await stage.walletOf(ada, { chainId, earlierChain: home }).balance({}), { units: 1_000n });
+  t.has(await stage.walletOf(bob, { chainId }).deposit({ amount: 5n }), { units: 5n }, "a new account needs no name");
+});

@@ -48,7 +48,7 @@ export async function openStage(t, { version, people = 10 }) {
     crypto.getRandomValues = getRandomValues;
   }
   t.teardown(close);
-  const walletOf = (person) => privateTransfers.extend(...clientOf(stage, person));
+  const walletOf = (person, chains = {}) => privateTransfers.extend(...clientOf(stage, person, chains));
   const venue = walletOf(fixture.operator);
 
   async function prove(values) {
@@ -102,8 +102,8 @@ export async function openStage(t, { version, people = 10 }) {
   });
 }
 
-/** What `extend` takes: a client and a session. */
-function clientOf(stage, person) {
+/** What `extend` takes: a client and a session. With another `chainId`, the ledger stands for that chain's copy of itself. */
+function clientOf(stage, person, { chainId = stage.fixture.ledger.chainId, earlierChain }) {
   const { fixture } = stage;
   const { ledger } = fixture;
   const answer = (value) => ({ ok: true, value });
@@ -112,7 +112,7 @@ function clientOf(stage, person) {
   const client = {
     account: person.account,
     asset: async () => ({ asset: ASSET, symbol: "USD", decimals: 0 }),
-    chain: async () => ({ chainId: ledger.chainId, genesis: { parameters: { feeAsset: 1 } } }),
+    chain: async () => ({ chainId, genesis: { parameters: { feeAsset: 1 } } }),
     read: async (ask) =>
       (await ask(rpc, async () => answer({ configured: [], modules: ledger.modules.active.map(({ api }) => api) }))).value,
     use: (api) => (api.name === "rekey" ? { rekey: { accounts: { get: keyOf } } } : { validity: moduleOf(stage, api, person) }),
@@ -130,7 +130,7 @@ function clientOf(stage, person) {
     stage.requests.push({ sender: person.account, body, response });
     return Response.json(response);
   }
-  return [client, { signer: { ...person, id: person.account }, options: { fetch } }];
+  return [client, { signer: { ...person, id: person.account }, options: { fetch, earlierChain } }];
 }
 
 function moduleOf(stage, api, person) {
