@@ -151,14 +151,12 @@ t.test("CL60: the screen resizes exits at their true prices, and changes no orde
   t.match((await honest.margin.health()).triggers, [{ triggerPrice: "90.00", limit: "85.50", size: "3.00" }]);
 });
 
-t.test("CL47: hidden money causes no transfer before an encrypted order", async (t) => {
+t.test("CL47: a shard without money causes no transfer before an encrypted order", async (t) => {
   const { behind } = await openLab(t);
-  const hide = (state) => JSON.parse(JSON.stringify(state).replaceAll('"holdings":', '"holdings":[],"hidden":'));
-  const moved = (state) =>
-    Object.assign(state, hide(state), { hasShards: true, prices: [1, 2, 3].map((market) => ({ market, shard: 1 })) });
+  const moved = (state) => Object.assign(state, { hasShards: true, prices: [1, 2, 3].map((market) => ({ market, shard: 1 })) });
   for (const trust of [{}, { chainId: undefined }]) {
     const { client, paths } = behind({ "/pretrade": moved }, trust);
-    await t.rejects(client.markets.sell({ ...SELL, sealed: undefined }), { type: "notSent", reason: "freeTooLow" });
+    await t.rejects(client.markets.sell({ ...SELL, sealed: true }), { type: "notSent", reason: "freeTooLow" });
     t.notOk(paths.includes("POST"));
   }
 });
