@@ -116,7 +116,8 @@ t.test("programs on a validator", { skip: "Deno" in globalThis && "real processe
       await t.rejects(operationAt(prices), { type: "notSent", reason: "unprovenTerms" });
     t.same(await operationAt({ gasPrice: 0, cellDeposit: "0" }), await operationAt({}));
     await t.resolves(operationAt({ cellDeposit: "1000000000000" }, { depositMax: "1" }));
-    await t.rejects(behind({}).call("script", "run", { ...terms, fuel: 30_000 }), { reason: "trapped", advice: /needs \d+ fuel/ });
+    const fuel = (await client.program.view("script", "run", terms)).fuelUsed - 1;
+    await t.rejects(behind({}).call("script", "run", { ...terms, fuel }), { reason: "trapped", advice: /needs \d+ fuel/ });
   });
 
   await t.test("VM9: the page lists programs and calls, and tries a method", { skip: hasNoBrowser }, async (t) => {
