@@ -1,17 +1,22 @@
 /** VM12, CL60: the prices behind a call's limits. A node that overstates them would lift what a program may take from its caller. */
 
 import { capFloorsOf } from "../../../../client/fees.ts";
+import type { Client } from "../../../../client/modules/client.ts";
 import { plannedParametersOf } from "../../../../client/modules/planned_parameters.ts";
 import type { Session } from "../../../../client/modules/session.ts";
 import { programs as api } from "../api.ts";
-import type { Parts } from "./calls.ts";
 import { refusal } from "./reads.ts";
+
+interface Connection {
+  readonly client: Client;
+  readonly session: Session;
+}
 
 /** Gas may cost so many times its present price when the operation runs. */
 const PRICE_FACTOR = 4;
 
 /** Throws ClientError if the node reports a price above the limit, since the operation would fail in public. */
-export async function gasPriceMaxOf({ client, session }: Parts, subject: string, reported: number): Promise<number> {
+export async function gasPriceMaxOf({ client, session }: Connection, subject: string, reported: number): Promise<number> {
   if (!client.provesTerms) return PRICE_FACTOR * reported;
   const floor = capFloorsOf((await client.chain()).genesis).gas;
   const gasPriceMax = PRICE_FACTOR * (reported <= floor ? floor : Math.max(floor, await provenGasPrice(session)));
@@ -21,7 +26,7 @@ export async function gasPriceMaxOf({ client, session }: Parts, subject: string,
 
 /** No proof covers a parameter that a plan has set later. A module that came by a plan is held to the default, a hundredth of the fee
  *  asset. Throws ClientError if the node reports more. */
-export async function cellDepositOf({ client }: Parts, subject: string, reported: bigint): Promise<bigint> {
+export async function cellDepositOf({ client }: Connection, subject: string, reported: bigint): Promise<bigint> {
   if (!client.provesTerms) return reported;
   const [{ genesis }, { decimals = 0 }] = await Promise.all([client.chain(), client.asset()]);
   const known = plannedParametersOf(genesis, api)?.cellDeposit ?? 10n ** BigInt(Math.max(0, decimals - 2));
