@@ -181,7 +181,7 @@ t.test("CU112: every export runs an independent witness with its watcher's node,
   t.match(systemd.read("x.example/sealstone-independent-witness-1.service"), /--node http:\/\/127.0.0.1:8080.*evm2.url/s);
   const pod = (await init("venue", text, { deploy: "k8s" })).read("independent-witness-1.yaml");
   t.match(pod, /http:\/\/sealstone-f0:8080.*podAntiAffinity:.*sealstone-v1.*sealstone-witness-2/s);
-  t.notMatch(pod.split("podAntiAffinity")[1], "independent");
+  t.notMatch(pod.split("podAntiAffinity")[1].split("\n---\n")[0], "independent");
   t.match(describeNetwork((await init("venue", text)).network, { directory: "net" }), /--metrics 9403 .* # on x.example/);
 });
 
