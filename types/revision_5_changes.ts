@@ -33,13 +33,13 @@ export const REVISION_5_CHANGES = {
   // Guards, bridges, settlement and custody.
   stopsOutlastHalts: {
     revision: 5,
-    modules: ["oracles", "margin", "guards", "bridges"],
-    without: "A halt of the chain uses up a hold of a feed, a freeze of profit and a pause, so they end before their remedy can run.",
+    modules: ["oracles", "margin", "guards"],
+    without: "A halt of the chain uses up a hold of a feed, a freeze of profit and a subaccount's pause, before their remedy can run.",
   },
-  pausesFreezeClaims: {
+  pausesLastUntilThaw: {
     revision: 5,
     modules: ["bridges"],
-    without: "A pause ends after a day although claims are held, so a forged one is paid if a halt delays the thaw.",
+    without: "A bridge's pause ends after a day and cannot be repeated for six, so a lying peer goes on, and its held claims are paid.",
   },
   dividendsPerShare: {
     revision: 5,

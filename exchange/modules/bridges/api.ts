@@ -32,7 +32,7 @@ const record = {
   headerMs: t.u64,
   headerHash: t.hash,
   isClosing: t.bool,
-  /** When it was frozen, and when the last pause began, plus the halts during it (X549); 0: never. See `bridgeStateOf`. */
+  /** When it was frozen, and when the last pause began; 0: never. See `bridgeStateOf`. */
   frozenMs: t.u64,
   pausedMs: t.u64,
   /** Our packets from `settled` up to `sent` wait in the outbox, and take so many `records`. `sentHead` is the hash over all of them. */
@@ -245,7 +245,7 @@ export const bridges = defineModule({
     routeNotFound: "This bridge has no route for this asset. See its routes.",
     badRoute: "At home, name one asset twice, with its decimals. On the peer, name a free asset number. The minimum is at least 1.",
     bridgeUnproven: "The bridge sends nothing before its first relay. Open its other end, and start a relayer.",
-    bridgeFrozen: "The bridge is paused, frozen or expired. A pause ends within a day; otherwise it takes an upgrade plan.",
+    bridgeFrozen: "The bridge is paused, frozen or expired. An upgrade plan thaws it. Before revision 5, a pause ends within a day.",
     bridgeFull: "Too many packets wait for their results, or too many claims are open. Try again when a relayer has caught up.",
     belowMinimum: "Send at least the route's minimum amount.",
     badDeadline: "Give the packet from 1 ms to a day to arrive.",
@@ -253,7 +253,7 @@ export const bridges = defineModule({
     notHome: "Pledge an asset whose home is this chain.",
     claimNotFound: "No open claim has this number. It has been paid or voided.",
     claimNotDue: "This claim is still held, or its route's limit is 0. Try again when it is due.",
-    pausedRecently: "A bridge can be paused once a week.",
+    pausedRecently: "Before revision 5, a bridge can be paused once a week.",
     badEvidence: "The evidence is malformed, is for another chain, or has not the parts that this operation takes.",
     wrongSet: "These are not the peer's newest validators. Submit the peer's epoch boundaries with `advance`, and use a newer header.",
     badHeader: "Show a header that is linked to its certificate, is no tail block and is not older than the checkpoint.",

@@ -71,8 +71,11 @@ t.test("MK36, X500: each period ends once its party has had blocks and has not u
     neglect?.();
     pass(chain, 75);
   });
-  // The pool is wound up by then, so its bands are gone too. A bridge's pause lasts a day, and the bridges' own tests wait for its end.
-  t.strictSame(outcomes, { ...keptIf(() => false), "bridges: a pause": true });
+  // The pool is wound up by then, so its bands are gone too.
+  t.strictSame(
+    outcomes,
+    keptIf(() => false),
+  );
 });
 
 t.test("X500: before revision 3, the first block after a halt ends the periods in deadline time too", async (t) => {

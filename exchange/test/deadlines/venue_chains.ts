@@ -6,7 +6,7 @@ import { op as bridgeOp, openPair, relay, VOUCHER } from "../../modules/bridges/
 import { guards } from "../../modules/guards/api.ts";
 import { encodeDailyLimits } from "../../modules/guards/wire/limits.ts";
 import { supply } from "../../modules/lending/sim/fixture.ts";
-import { activeOf, BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, slotsOf, USD } from "../../modules/margin/sim/fixture.ts";
+import { activeOf, BTC, DOLLAR, ETH, idOf, op, order, SPOT, slotsOf, USD } from "../../modules/margin/sim/fixture.ts";
 import { options } from "../../modules/options/api.ts";
 import { OptionsFixture, optionsOp } from "../../modules/options/test/options_fixture.ts";
 import { oracles } from "../../modules/oracles/api.ts";
@@ -93,7 +93,7 @@ function announcementPeriod(chain) {
   return { "venue: an announcement": () => chain.send("guardian", slotsOf(venue, "strike", { announcement: 1 })) === "ok" };
 }
 
-/** The chain is the peer of a bridge, whose bucket is too small for Alice's transfer. It has a second bridge, which is paused. */
+/** The chain is the peer of a bridge, whose bucket is too small for Alice's transfer. */
 export function openBridgeChain({ revision, beside }) {
   const lendingLimits = { staleSecondsMax: 20, writeOffSeconds: 5 };
   const pair = openPair({ size: 100n, home: { revision }, peer: { revision, later: beside, lendingLimits } });
@@ -104,22 +104,12 @@ export function openBridgeChain({ revision, beside }) {
   home.reach(chain.timeMs);
   equal([pair.send(home, "alice", "alice", 1_000n), relay(home, chain)].join(), "ok,ok");
   const limit = (size) => bridgeOp("limit", { asset: VOUCHER, size, ratePerSecond: 0n });
-  const other = { bridge: "other", asset: COIN, homeAsset: COIN, isHome: true, decimals: 6, amountMin: 1n, size: 100n, ratePerSecond: 0n };
-  chain.must([
-    "venue",
-    limit(10n ** 9n),
-    bridgeOp("open", { ...other, ...home.checkpoint }),
-    bridgeOp("route", other),
-    bridgeOp("pause", other),
-  ]);
+  chain.must(["venue", limit(10n ** 9n)]);
   const [{ claim }] = chain.read("claimsOf").claims;
   const periods = {
     "bridges: a raise of a limit": () => chain.route(VOUCHER).size === 100n && chain.send("guardian", limit(100n)) === "ok",
     "bridges: a held claim": () =>
       chain.send("alice", bridgeOp("claim", { claim })) === "claimNotDue" && chain.send("guardian", bridgeOp("pause")) === "ok",
-    "bridges: a pause": () =>
-      chain.read("status").bridges.some(({ bridge, state }) => bridge === "other" && state === "paused") &&
-      chain.send("guardian", bridgeOp("limit", { ...other, size: 0n })) === "ok",
     "lending: stale collateral": () =>
       chain.listing.lotValue > 0 && chain.send("bob", op("deposit", { asset: USD, grains: 200 * DOLLAR })) === "ok",
   };

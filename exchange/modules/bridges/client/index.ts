@@ -56,7 +56,7 @@ export interface BridgesClient {
   route(route: NewRoute, options?: OperationOptions): Promise<Routed>;
   /** For the venue. A higher limit applies after 48 hours. The guardian can lower one at once. */
   limit(limit: BridgeLimit, options?: OperationOptions): Promise<Governed>;
-  /** For the guardian or the venue: stops this end until a plan thaws it if it holds claims, and otherwise for a day, once a week. */
+  /** For the guardian or the venue: stops this end until a plan thaws it. Before revision 5: for a day, once a week. */
   freeze(name: string, options?: OperationOptions): Promise<Governed>;
   /** The module's own operations, tables, queries and events, in smallest units. */
   readonly module: ModuleClient<typeof api>;

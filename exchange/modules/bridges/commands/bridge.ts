@@ -84,7 +84,7 @@ export function addVenue(parent: Command): void {
       );
     });
   withKey(parent.command("freeze"))
-    .description("for the guardian or the venue: stop this end; for a day, or until a plan thaws it if it holds claims")
+    .description("for the guardian or the venue: stop this end until a plan thaws it")
     .argument(...NAME)
     .action(async (name: string, options: Options) => {
       reportGoverned(options, await explained((await signerOf(options)).freeze(name)), ["froze", "to freeze"], name);

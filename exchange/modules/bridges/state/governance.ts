@@ -29,13 +29,14 @@ export function open(context: BridgesContext, { bridge, ...checkpoint }: Input<"
   return "ok";
 }
 
-/** The guardian pauses at once, since an announcement would come too late. */
+/** The guardian pauses at once, since an announcement would come too late. A pause freezes the end: no fixed length is sure to outlast a
+ *  peer's lies, or a halt that delays the thaw (BR8). */
 export function pause(context: BridgesContext, { bridge }: Input<"pause">): Outcome {
   const { venue, block } = context;
   if (!venue.isApproved() && !venue.isGuardian()) return "notApproved";
   const end = findPausable(context, bridge);
   if (typeof end === "string") return end;
-  const isFreeze = freezesOnPause(end);
+  const isFreeze = context.changes.pausesLastUntilThaw;
   end.record.pausedMs = block.timeMs;
   if (isFreeze) end.record.frozenMs = block.timeMs;
   saveEnd(end);
@@ -45,30 +46,8 @@ export function pause(context: BridgesContext, { bridge }: Input<"pause">): Outc
 
 export function findPausable(context: BridgesContext, bridge: string) {
   const end = runningEndOf(context, bridge);
-  if (typeof end === "string" || freezesOnPause(end)) return end;
+  if (typeof end === "string" || context.changes.pausesLastUntilThaw) return end;
   return end.record.pausedMs !== 0 && context.block.timeMs - end.record.pausedMs < terms.PAUSE_EVERY_MS ? "pausedRecently" : end;
-}
-
-/** BR8: a pause counts time and a thaw counts blocks, so no length of a pause could keep forged claims until their thaw. */
-const freezesOnPause = ({ context, record }: End): boolean => context.changes.pausesFreezeClaims && record.heldClaims > 0;
-
-/** X549: a pause that ran when a halt began moves by the halt's length. */
-export function extendPauses({ tables, markets, changes }: BridgesContext): void {
-  if (!changes.stopsOutlastHalts || tables.bridges.count === 0) return;
-  for (const { key, value } of tables.bridges.list({ limit: terms.BRIDGES_MAX }).entries) {
-    if (value.pausedMs === 0 || value.frozenMs !== 0) continue;
-    const pausedMs = markets.stopEndOf(value.pausedMs + terms.PAUSE_MS) - terms.PAUSE_MS;
-    if (pausedMs !== value.pausedMs) tables.bridges.put(key, { ...value, pausedMs });
-  }
-}
-
-/** BR34: whether the plan can name the pause as it was before a halt moved it. An earlier pause began at least a week before it, or a
- *  thaw has ended it, whose checkpoint the record still has. */
-function namesMovedPause({ context: { changes, parameters }, record }: End, stoppedMs: number): boolean {
-  const movedMs = stoppedMs - parameters.stoppedMs;
-  const isPaused = record.frozenMs === 0 && stoppedMs === record.pausedMs;
-  const isNew = parameters.checkpointMs > record.checkpointMs;
-  return changes.stopsOutlastHalts && isPaused && isNew && movedMs > 0 && movedMs < terms.PAUSE_EVERY_MS;
 }
 
 /** Applies the thaw that the plan's parameters name. Throws, which drops the plan, if it does not fit the bridge. */
@@ -81,7 +60,7 @@ export function thaw(context: BridgesContext): void {
   const { record } = end;
   const stoppedMs = terms.stoppedMsOf(record, context.block.timeMs, context.markets.deadlineTimeMs());
   if (stoppedMs === 0) throw refuse('it is not stopped; a plan that only changes the fees has "thaw": ""');
-  if (stoppedMs !== parameters.stoppedMs && !namesMovedPause(end, stoppedMs)) throw refuse(`its stoppedMs is ${stoppedMs}`);
+  if (stoppedMs !== parameters.stoppedMs) throw refuse(`its stoppedMs is ${stoppedMs}`);
   if (!isCheckpoint(context, parameters)) throw refuse(context.api.errors.badCheckpoint.advice);
   const isNear = received - record.received <= terms.OUTBOX_RECORDS;
   if (!isNear || acknowledged > received || received - acknowledged > terms.OUTBOX_RECORDS)

@@ -10,7 +10,7 @@ import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, OUTBOX_RECORDS } from "../wire/terms.ts
 import { payClaim } from "./claims.ts";
 import { type BridgesContext, entriesOf, isStopped } from "./context.ts";
 import { fundsOf } from "./funds.ts";
-import { extendPauses, open, pause, thaw } from "./governance.ts";
+import { open, pause, thaw } from "./governance.ts";
 import { advance, proveFork } from "./light_client.ts";
 import { send } from "./outbox.ts";
 import { createPriorityReader } from "./priority.ts";
@@ -66,10 +66,7 @@ export const state: ModuleState = {
         if (context.parameters.thaw !== "") thaw(context);
       },
       rebuild: noteSuspended,
-      beginBlock() {
-        advanceClock(context);
-        extendPauses(context);
-      },
+      beginBlock: () => advanceClock(context),
       endBlock: noteSuspended,
       work: { operation: OPERATION_WORK_MAX },
     };

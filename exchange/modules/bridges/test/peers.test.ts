@@ -286,8 +286,8 @@ t.test("BR74: from revision 1 the guardian's pause, lower limit and fork have pr
   t.equal(priorityClaimsOf(home.ledger, idOf("guardian"), limit(6n)), undefined);
 });
 
-t.test("BR8: the guardian pauses a bridge for a day, once a week", async (t) => {
-  const { home, peer, send } = openPair({ home: { chain: IDLE_CHAIN } });
+t.test("BR8: before revision 5, the guardian pauses a bridge for a day, once a week", async (t) => {
+  const { home, peer, send } = openPair({ home: { chain: IDLE_CHAIN, revision: 4 } });
   t.equal(home.send("alice", op("pause")), "notApproved");
   t.equal(home.send("guardian", op("pause")), "ok");
   t.same([send(home, "alice", "bob", 50n), relay(peer, home)], ["bridgeFrozen", "bridgeFrozen"]);

@@ -13,7 +13,6 @@ import { bridges, NO_THAW } from "../api.ts";
 import { commands } from "../commands/index.ts";
 import { evidenceCodec } from "../wire/evidence.ts";
 import { encodePacket } from "../wire/packet.ts";
-import { PAUSE_EVERY_MS, PAUSE_MS } from "../wire/terms.ts";
 import { BRIDGE, bls, Chain, COIN, op, openPair, PARAMETERS, relay, VOUCHER } from "./fixture.ts";
 
 t.setTimeout(120_000);
@@ -69,6 +68,7 @@ t.test("BR8, BR34: from revision 5 a pause alone holds a forged claim through a 
     const { venue, pass, planThaw, claims, claim } = await openForged(revision, op("pause"));
     planThaw(100);
     venue.run([], 3 * DAY_MS);
+    t.equal(claim(), "bridgeFrozen", "in the first minute after the halt");
     pass(70);
     t.equal(claim(), revision === 4 ? "ok" : "bridgeFrozen");
     if (revision === 4) continue;
@@ -77,31 +77,20 @@ t.test("BR8, BR34: from revision 5 a pause alone holds a forged claim through a 
   }
 });
 
-t.test("BR8, X549: a halt does not use up a pause, and a plan from before the halt still thaws it", async (t) => {
-  const { home, peer } = openPair();
-  home.must(["guardian", op("pause")]);
-  const { stoppedMs, received, receivedHead, acknowledged } = home.record;
-  home.run([], PAUSE_MS + 3_600_000);
-  for (let blocks = 0; blocks < 4; blocks++) home.run([], 20_000);
-  t.same([home.record.state, home.record.stoppedMs - stoppedMs], ["paused", PAUSE_MS + 3_600_000]);
-  peer.reach(home.timeMs);
-  const thaw = { ...PARAMETERS, ...peer.checkpoint, received, receivedHead, acknowledged, thaw: BRIDGE, stoppedMs };
-  const upgrade = (changes) => home.upgrade(plannedModuleOf(bridges, { ...thaw, ...changes }));
-  t.throws(() => upgrade({ stoppedMs: stoppedMs - PAUSE_EVERY_MS }), /its stoppedMs is/, "an earlier pause");
-  upgrade();
-  t.equal(home.record.state, "unproven");
-  home.must(["guardian", op("pause")]);
-  t.throws(() => upgrade(), /its stoppedMs is/, "a repeated thaw");
-});
-
-t.test("BR8: a pause that has just ended does not keep the guardian from freezing a new claim", async (t) => {
-  const { home, peer, send } = openPair({ size: 1_000n, peer: { chain: IDLE_CHAIN } });
+t.test("BR8, BR34: a pause that finds no claim lasts until a thaw, and the next may follow at once", async (t) => {
+  const { home, peer, send } = openPair({ peer: { chain: IDLE_CHAIN } });
   peer.must(["guardian", op("pause")]);
-  peer.run([], DAY_MS);
-  t.equal(peer.send("guardian", op("pause")), "pausedRecently");
+  const { stoppedMs, received, receivedHead, acknowledged } = peer.record;
+  peer.run([], 2 * DAY_MS);
   home.reach(peer.timeMs);
-  send(home, "alice", "bob", LOOT);
-  t.same([relay(home, peer), peer.send("guardian", op("pause")), peer.read("status").bridges[0].state], ["ok", "ok", "frozen"]);
+  send(home, "alice", "bob", 50n);
+  t.same([relay(home, peer), peer.has("bob", VOUCHER)], ["bridgeFrozen", 0n], "a transfer within the limit");
+  const thaw = { ...PARAMETERS, ...home.checkpoint, received, receivedHead, acknowledged, thaw: BRIDGE, stoppedMs };
+  peer.upgrade(plannedModuleOf(bridges, thaw));
+  home.reach(peer.timeMs);
+  t.same([relay(home, peer), peer.has("bob", VOUCHER)], ["ok", 50n]);
+  peer.must(["guardian", op("pause")]);
+  t.throws(() => peer.upgrade(plannedModuleOf(bridges, thaw)), /its stoppedMs is/, "a repeated thaw");
 });
 
 t.test("BR7, BR34: at a limit of 0 a forged claim is not paid after the pause, and the next pause voids it", async (t) => {

@@ -38,7 +38,7 @@ export const HELD_CLAIMS_MAX = 65_536;
 export const OPEN_CLAIMS_MAX = 2 * HELD_CLAIMS_MAX;
 export const RAISE_MS = 48 * HOUR_MS;
 
-/** How long a pause of the bridge lasts, and how often one may begin (BR8). */
+/** Before revision 5: how long a pause of the bridge lasts, and how often one may begin (BR8). */
 export const PAUSE_MS = 24 * HOUR_MS;
 export const PAUSE_EVERY_MS = 7 * PAUSE_MS;
 /** The end of a pause that only a thaw ends: the last time that a `Date` can hold. */
