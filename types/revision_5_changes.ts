@@ -60,7 +60,7 @@ export const REVISION_5_CHANGES = {
   },
   paymentsAskedFor: {
     revision: 5,
-    modules: ["programs", "rollups"],
-    without: "A payment that a caller sends by mistake stays in the program for good, unless its method refuses it.",
+    modules: ["programs", "rollups", "bridges"],
+    without: "A transfer to a program by mistake stays there for good, and so does a call's payment, unless its method refuses it.",
   },
 } as const;

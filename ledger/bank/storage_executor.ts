@@ -115,7 +115,7 @@ export class StorageExecutor {
     const { accounts, assets } = this.#state;
     const asset = words[at + OPERATION.asset] as number;
     if (!assets.has(asset)) return CODES.assetNotFound;
-    const heir = this.#state.payees.find(this.#keyOf(at + OPERATION.account, asset));
+    const heir = this.#state.payees.find(this.#keyOf(at + OPERATION.account, asset), words);
     const slot = accounts.find(this.#keyOf(PAYLOAD.sender, asset));
     if (reader.isSender(words, at + OPERATION.account)) return CODES.sameAccount;
     if (slot === 0) return CODES.payerNotFound;

@@ -18,6 +18,8 @@ export interface RemoteAccess {
   issue(asset: { readonly asset: number; readonly decimals: number }): boolean;
   hasAsset(asset: number): boolean;
   isOpen(account: AccountId, asset: number): boolean;
+  /** MK38: whether the payee is a program that takes no transfer from this sender. */
+  refusesTransfer(parties: { readonly payee: AccountId; readonly sender: AccountId }): boolean;
   /** MK30: runs operations as another sender, all or none, with the allowance of their own gas (GW2). `code` is 0, or the result of the operation at `slot`. */
   call(call: RemoteCall): { readonly code: number; readonly slot: number };
   /** The hash of the transaction under way; zero in a hook and in a call. */

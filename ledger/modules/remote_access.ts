@@ -31,6 +31,7 @@ export function remoteAccessOf(id: number, parts: RemoteParts): RemoteAccess {
     issue: (asset) => issueAsset(state, id, asset),
     hasAsset: (asset) => state.assets.has(asset),
     isOpen: (account, asset) => state.accounts.find(accountKey(account, asset)) !== 0,
+    refusesTransfer: ({ payee, sender }) => state.payees.refusesTransfer?.(idWords(payee), 0, idWords(sender), 0) === true,
     call(call) {
       const result = runtime.runNested(() => runCall(call, parts, executor()));
       // GW2: a caller with a cache counts nothing, and would otherwise go on as if the call had been at fault.

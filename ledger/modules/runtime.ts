@@ -36,6 +36,7 @@ import type { Environment, ModuleInstance } from "./module_instance.ts";
 import { type ProofOwner, Proofs } from "./proofs.ts";
 import type { CallRunner, Issuer } from "./remote.ts";
 import type { Tenancy } from "./tenancy.ts";
+import { transferGuardOf } from "./transfer_guard.ts";
 
 export class ModuleRuntime implements DeclaredModules {
   readonly frame = new Frame();
@@ -169,6 +170,7 @@ export class ModuleRuntime implements DeclaredModules {
     this.#issuer = this.calleeOf<Issuer>("issuer")?.callbacks;
     this.#reader.resolveKey = keyResolverOf(instances);
     this.#state.payees.resolveKey = this.#reader.resolveKey;
+    this.#state.payees.refusesTransfer = transferGuardOf(this);
     this.meter?.install();
   }
 

@@ -357,7 +357,7 @@ export class OperationExecutor {
   }
 
   #findPayee(at: number): number {
-    return this.#state.payees.find(this.#keyOf(at + OPERATION.account, this.#words[at + OPERATION.asset] as number));
+    return this.#state.payees.find(this.#keyOf(at + OPERATION.account, this.#words[at + OPERATION.asset] as number), this.#words);
   }
 
   #findPending(at: number): number {

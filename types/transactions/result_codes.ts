@@ -138,7 +138,7 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
   sameAccount: describe("Payer and payee are the same account.", "Name another payee."),
   payerNotFound: describe("The sender has no account in this asset.", "Open the sender's account in this asset first."),
   payeeNotFound: describe(
-    "The payee has no account in this asset.",
+    "The payee has no account in this asset, or is a program that must be paid by a call.",
     "Open the payee's account in this asset first. The id of a key that signs for another account cannot be opened.",
   ),
   accountExists: describe("The account is open already.", "Nothing to do."),

@@ -61,6 +61,7 @@ function findRefusal({ context, record }: End, { packet, to, route }: Arrival): 
   if (amount < route.amountMin) return "belowMinimum";
   if (route.isHome && amount > route.held) return "escrowTooSmall";
   if (to === context.bank.account || !context.remote.isOpen(to, route.asset)) return "noAccount";
+  if (context.remote.refusesTransfer({ payee: to, sender: packet.sender })) return "noAccount";
   if (!route.isHome && route.held + route.leaving + route.claimed + amount >= AMOUNT_LIMIT) return "overflow";
   if (amount <= route.level) return undefined;
   if (packet.kind !== "transfer") return "overLimit";

@@ -260,6 +260,15 @@ const handlers = implement(programs, (context: Context) => {
   const { tables, bank, block } = context;
   const pins = { isOwnerPinned: (words: Uint32Array, at: number) => tables.instances.find(words, at) > 0 };
   const model = new Model(context);
+  const transferGuard = {
+    table: programs.tables.instances.number,
+    takesTransfer({ payee, sender }: Record<"payee" | "sender", AccountId>): boolean {
+      const [to, from] = [payee, sender].map((program) => tables.instances.get({ program }));
+      if (to === undefined || !context.changes.paymentsAskedFor) return true;
+      if (from === undefined && sender !== to.deployer) return false;
+      return model.prepared(to.code)?.usesTransfers === true;
+    },
+  };
 
   function gasOf(head: Uint8Array, fixed?: number): number {
     const [price, fuel] = [Number(Buffer.from(head).readBigUInt64LE(0)), fixed ?? Buffer.from(head).readUInt32LE(8)];
@@ -282,7 +291,7 @@ const handlers = implement(programs, (context: Context) => {
     prepaid: { install: (head) => gasOf(head, 5e7), create: (head) => gasOf(head), call: (head) => gasOf(head) },
     queries: { status: none, code: none, methods: none, inspect: none, view: none, viewCreation: none },
     funds: { liabilities: () => undefined },
-    callbacks: { pins, hubPins: pins },
+    callbacks: { pins, hubPins: pins, transferGuard },
     service: {
       hasCode: (hash: string) => tables.codes.has({ hash }),
       codeOf: (hash: string) => model.prepared(hash),

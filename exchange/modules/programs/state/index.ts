@@ -2,6 +2,7 @@
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../../ledger/modules/kernel_access.ts";
+import type { TransferGuard } from "../../../../ledger/modules/transfer_guard.ts";
 import { assert } from "../../../../types/assert.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { MODULE_CODES } from "../../../../types/modules/result_codes.ts";
@@ -13,7 +14,7 @@ import { checkStackRoom, prepare } from "../vm/index.ts";
 import { CODES_MAX, FUEL_MAX, gasOfFuel, INSTALL_FUEL, RESERVED_PLACES, UPLOADS_MAX } from "../wire/limits.ts";
 import { Buckets } from "./buckets.ts";
 import { Codes } from "./codes.ts";
-import type { Context, ErrorName } from "./context.ts";
+import type { Context, ErrorName, Instance } from "./context.ts";
 import { fundsOf } from "./funds.ts";
 import { newReport, type Report, Runner } from "./runner.ts";
 import type { ProgramService } from "./service.ts";
@@ -49,7 +50,7 @@ function createHandlers(context: Context): Handlers<typeof programs> {
     prepaid: prepaidOf(parts),
     queries: queriesOf(parts),
     // SH15: a program could not cancel an order on another shard.
-    callbacks: { pins, hubPins: pins },
+    callbacks: { pins, hubPins: pins, ...(context.changes.paymentsAskedFor && { transferGuard: transferGuardOf(parts) }) },
     service: {
       hasCode,
       codeOf: (hash) => (hasCode(hash) ? codes.get(hash) : undefined),
@@ -67,6 +68,15 @@ function createHandlers(context: Context): Handlers<typeof programs> {
     work: { operation: UNREACHED, query: UNREACHED, beginBlock: UNREACHED },
   };
 }
+
+/** VM25: a user pays by a call, which tells the program who has paid. A program cannot call, and a deployer funds its own program. */
+const transferGuardOf = ({ context: { tables }, codes }: Parts): TransferGuard => ({
+  table: programs.tables.instances.number,
+  takesTransfer({ payee, sender }) {
+    const { code, deployer } = tables.instances.get({ program: payee }) as Instance;
+    return codes.get(code)?.usesTransfers === true && (sender === deployer || tables.instances.has({ program: sender }));
+  },
+});
 
 const mayDeploy = ({ context, deployers }: Parts): boolean => context.parameters.isOpen || deployers.includes(context.sender.id);
 

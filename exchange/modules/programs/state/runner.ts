@@ -57,7 +57,7 @@ export class Runner {
     const { deposit } = parameters;
     bank.take({ amount: deposit });
     tables.instances.put({ program }, { code: hash, deployer: sender.id, deposit, height: block.height, timerMs: 0, cells: 0, name });
-    // VM25: without an account, a program that cannot spend gets no transfer by mistake.
+    // VM25: without an account, a program that cannot spend gets no module's payment by mistake.
     if (code.canSpend || !this.#context.changes.paymentsAskedFor) this.#open(program, bank.feeAsset);
     this.#pay(program, creation);
     emit.created({ program, deployer: sender.id, code: hash, name });

@@ -1,4 +1,4 @@
-/** VM25: which methods take a payment, and which programs can pass money on. */
+/** VM25: which methods take a payment, which programs can pass money on, and which can notice a transfer. */
 
 import type { ParsedModule } from "../wire/wasm/module_reader.ts";
 import { OP } from "../wire/wasm/opcodes.ts";
@@ -25,3 +25,6 @@ const SPENDING_CALLS: readonly string[] = ["transfer", "operate", "setTimer"];
 
 /** Without one of these host calls, whatever reaches a program's account stays there. */
 export const canSpend = ({ importedFunctions }: ParsedModule): boolean => importedFunctions.some((name) => SPENDING_CALLS.includes(name));
+
+/** No method runs when a transfer arrives, so only code that reads its balance can use one. */
+export const usesTransfers = (parsed: ParsedModule): boolean => canSpend(parsed) && parsed.importedFunctions.includes("balance");

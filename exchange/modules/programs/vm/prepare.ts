@@ -7,7 +7,7 @@ import { INSTANCE_FUEL } from "../wire/wasm/limits.ts";
 import { type ParsedModule, readModule } from "../wire/wasm/module_reader.ts";
 import { engine } from "./engine.ts";
 import { instrument } from "./instrumenter.ts";
-import { canSpend, payableOf } from "./payable.ts";
+import { canSpend, payableOf, usesTransfers } from "./payable.ts";
 
 export interface Prepared {
   /** The exports but for `_start`. */
@@ -15,6 +15,7 @@ export interface Prepared {
   /** VM25: those that take a payment. */
   readonly payable: readonly string[];
   readonly canSpend: boolean;
+  readonly usesTransfers: boolean;
   readonly codeBytes: number;
   /** VM5: what a call costs before its first instruction. */
   readonly fuelMin: number;
@@ -40,6 +41,7 @@ export function prepareUnder(code: Uint8Array, rules: Rules): Preparation {
         methods,
         payable: payableOf(parsed),
         canSpend: canSpend(parsed),
+        usesTransfers: usesTransfers(parsed),
         codeBytes: code.length,
         fuelMin: instanceFuelOf(parsed) + code.length,
         module,
