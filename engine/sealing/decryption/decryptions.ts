@@ -35,7 +35,6 @@ import {
   isComplete,
   type Job,
   missingOf,
-  noteCombining,
   ownSharesOf,
   type PositionState,
   type Shared,
@@ -69,7 +68,6 @@ class BoundedDecryptions implements Decryptions {
       validatorCount,
       config,
       distrusted: new Set(),
-      combining: new Set(),
       late: new Map(),
       jobs: [],
       effects: [],
@@ -161,7 +159,6 @@ class BoundedDecryptions implements Decryptions {
     const shared = this.#shared;
     switch (message.type) {
       case "shares":
-        noteCombining(shared, from, { shares: message.shares.length, positions: state.positions.length });
         return takeShares(shared, state, from, message.shares);
       case "seeds":
         return takeClaims(shared, state, from, message.openings);
@@ -205,8 +202,6 @@ class BoundedDecryptions implements Decryptions {
     const recent = this.#recent.get(message.blockHash);
     if (recent === undefined) return;
     const positionCount = recent.openings.length;
-    // The slowest validator's shares usually arrive after the execution (O7).
-    if (message.type === "shares") noteCombining(this.#shared, from, { shares: message.shares.length, positions: positionCount });
     if (message.type !== "openingRequest" && message.type !== "proofRequest") return;
     const last = lastPositionOf(message);
     if (last !== undefined && last >= positionCount) {

@@ -130,8 +130,6 @@ export interface Shared {
   /** Validators that were caught in some block or never cleared a suspicion. Their shares are used last, and only in the fallback, until
    *  one proves correct. */
   readonly distrusted: Set<ValidatorIndex>;
-  /** O7: the validators that were last seen to send all their shares of a block that is few only in a small set. */
-  readonly combining: Set<ValidatorIndex>;
   /** O6: the late openers, the oldest first, each with the number of blocks in which it is still bypassed. */
   readonly late: Map<ValidatorIndex, number>;
   readonly jobs: Job[];
@@ -195,20 +193,8 @@ export const claimKeyOf = (from: ValidatorIndex, position: number): number => po
 
 export const missingOf = (state: BlockState): readonly PositionState[] => state.positions.filter(({ opening }) => opening === undefined);
 
-/** O7: up to release 0.6.0, validators send each opener only its positions of such a block, and wait for the seeds. */
-export function noteCombining(shared: Shared, from: ValidatorIndex, counts: { readonly shares: number; readonly positions: number }): void {
-  if (!isFew(shared, counts.positions) || counts.positions < shared.config.fewSealed) return;
-  if (counts.shares === counts.positions) shared.combining.add(from);
-  else shared.combining.delete(from);
-}
-
 function isFew({ config, validatorCount }: Shared, positionCount: number): boolean {
   return positionCount < config.fewSealed * (validatorCount <= SMALL_SET_MAX ? SMALL_SET_FACTOR : 1);
-}
-
-/** Whether some validator may wait for the openers' seeds, instead of combining. */
-export function areSeedsAwaited({ config, combining, validatorCount }: Shared, state: BlockState): boolean {
-  return !state.isFew || (state.positions.length >= config.fewSealed && combining.size < validatorCount - 1);
 }
 
 /** Do we combine this position's shares ourselves? */

@@ -8,16 +8,7 @@ import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { PositionedDecryption, PositionedShare } from "../../../types/sealing/decryption_message.ts";
 import type { DecryptionResult, ProvenShare, Share } from "../../../types/sealing/sealing.ts";
 import type { DecryptionOffence } from "./interface.ts";
-import {
-  areSeedsAwaited,
-  type BlockState,
-  chooseShares,
-  claimKeyOf,
-  isComplete,
-  isGathering,
-  type PositionState,
-  type Shared,
-} from "./state.ts";
+import { type BlockState, chooseShares, claimKeyOf, isComplete, isGathering, type PositionState, type Shared } from "./state.ts";
 import { isSeedRight, validateFailure } from "./validate.ts";
 
 export function penalize(shared: Shared, validator: ValidatorIndex, offence: DecryptionOffence): void {
@@ -85,8 +76,7 @@ function suspect(state: BlockState, position: PositionState, shares: readonly Sh
 
 /** The opener broadcasts the decryption result. If all validators received the shares, that is needed only after a dispute. */
 function announce(shared: Shared, state: BlockState, position: PositionState, opening: DecryptionResult): void {
-  if (position.opener === shared.self && (position.isDisputed || areSeedsAwaited(shared, state)))
-    state.found.push({ position: position.position, opening });
+  if (position.opener === shared.self && (position.isDisputed || !state.isFew)) state.found.push({ position: position.position, opening });
   settle(shared, state, position, opening);
 }
 

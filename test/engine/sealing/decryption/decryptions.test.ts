@@ -111,32 +111,11 @@ t.test("few sealed: shares go to everybody at once, everybody combines, nobody t
   t.same(brief(ofFive.release()), ["0<shares 0", "2<shares 2"], "at the number itself: openers");
 });
 
-t.test("O7: among four everybody combines, and seeds are sent only while a validator may wait for them", async (t) => {
+t.test("O7: among four everybody combines, and no seeds are sent", async (t) => {
   const config = { ...CONFIG, fewSealed: 4 };
-  const all = [0, 1, 2, 3];
   const of = heldOfFour(lane(4), config);
-  /** Opens the same lane in another block. Validator 3 sends these positions, if any, before the others send all. */
-  function open(number: number, ofLast: readonly number[]): readonly string[] {
-    const blockHash = blockHashOf(number);
-    of.openings.hold({ ...of.block, blockHash });
-    const effects = [...of.openings.release({ blockHash, secretShare: of.keys.secretShares[SELF] })];
-    if (ofLast.length > 0) effects.push(...of.receive(3, { ...of.shares(3, ofLast), blockHash }));
-    for (const from of [0, 2]) effects.push(...of.receive(from, { ...of.shares(from, all), blockHash }));
-    return brief(effects).toSorted();
-  }
-  const silent = ["*<shares 0,1,2,3", "opened"];
-  t.same(open(2, []), ["*<seeds 1", ...silent], "nothing is known of validator 3");
-  t.same(open(3, all), silent);
-  t.same(open(4, []), silent, "it is remembered");
-  t.same(open(5, [SELF]), ["*<seeds 1", ...silent], "it sends as release 0.6.0 does");
-  for (const [number, ofLast, expected] of [
-    [5, all, silent],
-    [6, [SELF], ["*<seeds 1", ...silent]],
-  ] as const) {
-    of.openings.forget(blockHashOf(number));
-    of.receive(3, { ...of.shares(3, ofLast), blockHash: blockHashOf(number) });
-    t.same(open(number + 1, []), expected, "shares that come after the execution count too");
-  }
+  const effects = [...of.release(), ...[0, 2].flatMap((from) => of.receive(from, of.shares(from, [0, 1, 2, 3])))];
+  t.same(brief(effects), ["*<shares 0,1,2,3", "opened"]);
   t.same(
     [31, 32].map((count) => heldOfFour(lane(count), config).release().length),
     [1, 3],
