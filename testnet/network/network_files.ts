@@ -32,7 +32,7 @@ import type { MembersParameters } from "../../types/members/members.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { hashedPlanOf } from "../../types/modules/hashed_plan.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
+import { hasEarlierDefaults, LATEST_REVISION } from "../../types/revisions.ts";
 import type { SealingBackend } from "../../types/sealing/sealing.ts";
 import { type BuilderChoice, builderChoiceOf, type GivenBuilder } from "../builders/builder_plans.ts";
 import { FIRST_NONCE, type FundedAccount } from "../load/transactions.ts";
@@ -372,8 +372,8 @@ function genesisOf(
     ...(members === undefined || members.fromHeight !== undefined ? {} : { members: members.parameters }),
   };
   if (plan.venue !== undefined) return withChosenFinality(plan.venue.genesisOf(genesis, { accounts, devAccounts }), plan);
-  // UP11: without a plan, the SDK of release 0.2.0 can read the genesis. Such a testnet opens no market of its own.
-  const isLatest = plan.chain === undefined && firstPlan !== undefined;
+  // UP17: `--revision` repeats the chain id of earlier releases, which gave a genesis without a plan the first version of the markets.
+  const isLatest = plan.chain === undefined && (firstPlan !== undefined || !hasEarlierDefaults(plan.revision));
   return withChosenFinality(isLatest ? withLatestMarkets(genesis) : genesis, plan.chain ?? plan);
 }
 
