@@ -56,6 +56,15 @@ check([
     findings: [],
   },
   {
+    title: "only an entry point imports the exchange",
+    files: {
+      "modules/fees/node/a.ts": 'import "../../../exchange/types/x.ts";\n',
+      "node/a.ts": 'import type { X } from "../exchange/types/x.ts";\n',
+      "scripts/entries/a.ts": 'import "../../exchange/types/x.ts";\n',
+    },
+    findings: ["modules/fees/node/a.ts:2 exchange-import", "node/a.ts:2 exchange-import"],
+  },
+  {
     title: "an arrow to a later row is refused",
     files: { "types/a.ts": 'import { x } from "../crypto/x.ts";\n' },
     findings: ["types/a.ts:2 import-direction"],
