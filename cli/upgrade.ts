@@ -139,7 +139,7 @@ async function writePlan(names: readonly string[], options: NodeChoice & PlanOpt
   const plan = await draftPlan({ names, height, modules, list, choice: options });
   const replaced = await fetchReplacedTables(plan.modules, { list, modules }, options);
   const { toFillIn, examples, notes } = adviceOf(plan.modules, { modules, list });
-  // Validators of an earlier release can sign a plan without "names".
+  // "names" serves only to fill in parameters.
   const file = Object.keys(examples).length === 0 ? plan : { ...plan, names: await fetchPlanNames(options, list) };
   writeNewFile(options.out, planFileText(file));
   for (const line of leftBehindOf(plan.modules, raisesOf(list, modules))) warn(line);

@@ -60,13 +60,8 @@ export function cautionsOf(raises: readonly Raise[], { plan }: Listed): readonly
   const cautions = [
     "This step is one-way: no plan lowers a version or the revision, and a node of an earlier release stops before the plan's height.",
   ];
-  const raised = raises.flatMap(({ name }) => (name === revision.name ? [] : name));
-  if (raised.length > 0) {
-    cautions.push(
-      "First upgrade every node, and every program that has the SDK of release 0.4.0 or earlier: witnesses, watchers, reporters, " +
-        `gateways, bots and published sites. That SDK refuses the new version of ${raised.join(", ")}.`,
-    );
-  }
+  if (raises.some(({ name }) => name !== revision.name))
+    cautions.push("First upgrade every node, and the programs around the chain: witnesses, watchers, reporters, gateways, bots and sites.");
   const behind = raises.flatMap(({ name, to, latest }) => (to < latest ? name : []));
   if (behind.length > 0) {
     const wait = behind.includes(revision.name) ? `, for a height at least ${RAISE_HEIGHTS_APART} blocks after this one` : "";

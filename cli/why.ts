@@ -22,7 +22,6 @@ const statusSchema = select(statusRoute.response, [
 ]);
 const viewsSchema = select(viewsRoute.response, ["height", "tookMs", "why"]);
 
-/** Nodes of earlier releases lack the optional fields. */
 interface Verdict extends Omit<Infer<typeof statusSchema>, "whyNotFinal"> {
   readonly isFinal: boolean;
   readonly why: string | null;

@@ -135,7 +135,7 @@ export class BatchPool {
     this.#authors.set(from, author);
     const { transactions } = offered;
     const left: number[] = [];
-    // Earlier releases send lists that are longer than a batch, so the list is cut (D4).
+    // A peer may send a list that is longer than a batch, so the list is cut (D4).
     for (let start = 0, end = 0; start < transactions.length; start = end) {
       end = batchEndOf(transactions, start);
       const fresh: number[] = [];

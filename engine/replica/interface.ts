@@ -195,7 +195,7 @@ export type ReplicaEffect =
   | { readonly type: "sendDirect"; readonly to: ValidatorIndex | undefined; readonly message: DirectMessage }
   /** R17: signing stopped or resumed; for the operator's log. */
   | { readonly type: "signingStop"; readonly change: StopChange }
-  /** R16: over the direct links, to all validators. Old releases do not know the question. */
+  /** R16: over the direct links, to all validators. */
   | { readonly type: "broadcastSignaturesRequest" }
   /** R16: over the direct link to validator `to`. */
   | { readonly type: "sendSignatures"; readonly to: ValidatorIndex; readonly held: HeldSignatures }

@@ -38,7 +38,7 @@ interface Target {
 
 /** Failed dials of one peer are reported when they start and then this often. */
 const REPORT_MS = 10_000;
-/** RS10: peers of release 0.4 replace the link of a frozen node at our first dial after `takeoverMs`, which a back-off would miss. */
+/** RS10: a node that has taken over signs nothing that counts until it is linked, so at first it does not back off. */
 const HURRIED_RETRY_MS = 100;
 
 export function createDialer(options: {

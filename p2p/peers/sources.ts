@@ -14,7 +14,7 @@ import type { Peer, PeerTable } from "./peer_table.ts";
 /** Is the peer a full node whose only source of messages is gossip? */
 export const isUnlinked = (peer: Peer): boolean => peer.identity.validator === undefined && peer.link === undefined;
 
-/** Does `peer` depend on us for what `source` sends? A full node of an earlier release reports nothing, and so gets everything. */
+/** Does `peer` depend on us for what `source` sends? A full node that has not reported yet gets everything. */
 export function lacksSource(peer: Peer, source: Peer): boolean {
   const { validator } = source.identity;
   if (peer === source) return false;

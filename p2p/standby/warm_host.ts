@@ -34,7 +34,7 @@ export async function openWarmHost(options: NetworkOptions): Promise<WarmHost> {
   // The node's other network dials the same addresses, and reports those that fail.
   const dialer = createDialer({ ...options, isLinked: (validator) => connections.has(validator), dial, report: () => undefined });
 
-  /** Never rejects. A full node and a validator of an earlier release refuse the protocol. */
+  /** Never rejects. A full node refuses the protocol. */
   async function renew(connection: Connection): Promise<void> {
     try {
       const stream = await connection.newStream(STANDBY_PROTOCOL, { signal: AbortSignal.timeout(limits.handshakeDeadlineMs) });

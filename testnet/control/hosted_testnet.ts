@@ -87,7 +87,7 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
       lend: () => idleAccounts.pop(),
     });
     const { origin: url, port } = new URL(dashboard);
-    const [wanted = 0] = ports.tried;
+    const [wanted = 0] = ports;
     const hasMoved = wanted !== 0 && wanted !== Number(port);
     if (isPublished && (await mayPublish(Number(port))))
       publishAddress(testnetDirectoryOf(plan.name, options.group?.index).path, Number(port));

@@ -1,35 +1,28 @@
 /** The ports at which a testnet serves its RPC and dashboard. */
 
 import type { AddressInfo, Server } from "node:net";
-import process from "node:process";
 import { CommandFailure, systemCodeOf } from "../../command/failure.ts";
 import { defaultPort } from "../../command/testnet_registry.ts";
 
-export interface Ports {
-  /** The first of these that is free is used. 0 stands for any free port. */
-  readonly tried: readonly number[];
-  /** Is served as well, if it is free. */
-  readonly alias?: number;
-}
+/** The first of these that is free is used. 0 stands for any free port. */
+export type Ports = readonly number[];
 
-/** A fixed port, so that a page that was left open finds the next run. Release 0.2.0 used it for `up` too. */
-const RUN_PORT = 4780;
-export const RUN_PORTS: Ports = { tried: [RUN_PORT, 0] };
+/** A fixed port, so that a page that was left open finds the next run. */
+export const RUN_PORTS: Ports = [4780, 0];
 
 const NEARBY_PORTS = 10;
 
 /** A port that the user names is the only one. In place of the default port, one of the next ones will do. */
 export function choosePorts(named: number | undefined): Ports {
-  if (named !== undefined) return { tried: [named] };
+  if (named !== undefined) return [named];
   const first = defaultPort();
-  const tried = [...Array.from({ length: NEARBY_PORTS }, (_, step) => first + step).filter((port) => port <= 65_535), 0];
-  return process.env.SEALSTONE_PORT ? { tried } : { tried, alias: RUN_PORT };
+  return [...Array.from({ length: NEARBY_PORTS }, (_, step) => first + step).filter((port) => port <= 65_535), 0];
 }
 
 const UNAVAILABLE: Readonly<Record<string, string>> = { EADDRINUSE: "is taken", EACCES: "is reserved by the system" };
 
 /** Resolves with the port. Throws CommandFailure "environment" if none of them is free. */
-export async function listenOnFirst(server: Server, ports: readonly number[]): Promise<number> {
+export async function listenOnFirst(server: Server, ports: Ports): Promise<number> {
   let why = "";
   for (const port of ports) {
     try {

@@ -90,21 +90,17 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
   const allStatuses = createAllStatuses({ validators, statusOf, nowMs });
   const proxy = createRpcProxy(options);
   const serving: Serving = { ...options, site, control: control && sharingStatus(control), statuses, allStatuses, proxy };
-  const [main, alias] = [createListener(serving), createListener(serving)];
-  const port = await listenOnFirst(main.server, ports.tried);
-  // The alias is a convenience, so it does not matter if it is taken.
-  if (ports.alias !== undefined) await listenOnFirst(alias.server, [ports.alias]).catch(() => undefined);
+  const { server, sockets } = createListener(serving);
+  const port = await listenOnFirst(server, ports);
   void group?.gather("dashboards", loopbackUrl(port)).then((clusters) => Object.assign(site, { clusters, cluster: group.index }));
   // A failed accept, for lack of file descriptors, must not stop the server.
-  for (const { server } of [main, alias]) server.on("error", () => undefined);
+  server.on("error", () => undefined);
   return {
     address: `${loopbackUrl(port)}/${control === undefined ? "" : `#token=${control.token}`}`,
     review: proxy.review,
     close() {
-      for (const { server, sockets } of [main, alias]) {
-        if (server.listening) server.close();
-        for (const socket of sockets) socket.destroy();
-      }
+      server.close();
+      for (const socket of sockets) socket.destroy();
     },
   };
 }

@@ -276,8 +276,8 @@ export const custody = defineModule({
         version: t.u16,
         feeAsset: t.u32,
         heldCount: t.u32,
-        /** The sum of the table `withheld`. Nodes of earlier releases leave it out. */
-        withheld: t.optional(t.u128),
+        /** The sum of the table `withheld`. */
+        withheld: t.u128,
       },
     },
     /** Unpaid withdrawals from an id on that are cancelled, or whose void a witness has signed. */

@@ -11,7 +11,6 @@ import { defaultNodeUrl, defaultPort, isNodeAt, mayPublish, publishAddress, regi
 import { claimDirectory, findNames, removeDirectory, testnetDirectoryOf } from "../../../testnet/control/directories.ts";
 import { choosePorts } from "../../../testnet/dashboard/ports.ts";
 import { openDashboard } from "../../../testnet/dashboard/server.ts";
-import { chooseFreePorts } from "../../../testnet/network/ports.ts";
 import { runSealstone } from "../../support/run_sealstone.ts";
 import { useOwnRegistry } from "../own_registry.ts";
 
@@ -88,24 +87,21 @@ t.test("SEALSTONE_PORT: the value of Kubernetes is ignored, and a wrong one does
   t.match(await runSealstone("query", "genesis", "--node", `127.0.0.1:${await serve(t, 200, "{}")}`), { code: 0 });
 });
 
-t.test("choosePorts: the default port has neighbours and the released dashboard port as an alias, a named one has neither", async (t) => {
-  t.match(choosePorts(undefined), { tried: { 0: 8_080, 1: 8_081, 10: 0 }, alias: 4_780 });
-  t.strictSame(choosePorts(9_000), { tried: [9_000] });
+t.test("choosePorts: the default port has neighbours, and a named one has none", async (t) => {
+  t.match(choosePorts(undefined), { 0: 8_080, 1: 8_081, 10: 0 });
+  t.strictSame(choosePorts(9_000), [9_000]);
   process.env.SEALSTONE_PORT = "65535";
-  t.strictSame(choosePorts(undefined), { tried: [65_535, 0] });
+  t.strictSame(choosePorts(undefined), [65_535, 0]);
 });
 
-t.test("openDashboard: a taken port is skipped, or is an error if it is the only one; the alias serves too", async (t) => {
+t.test("openDashboard: a taken port is skipped, or is an error if it is the only one", async (t) => {
   const taken = await serve(t, 200, "");
   const nodes = { validators: 1, rpcOf: () => undefined };
   const refusal = { code: "environment", message: `port ${taken} is taken; choose another with --port, or any free one with --port 0` };
-  await t.rejects(openDashboard({ ...nodes, ports: { tried: [taken] } }), refusal);
-  const [alias = 0] = await chooseFreePorts(1);
-  const dashboard = await openDashboard({ ...nodes, ports: { tried: [taken, 0], alias } });
+  await t.rejects(openDashboard({ ...nodes, ports: [taken] }), refusal);
+  const dashboard = await openDashboard({ ...nodes, ports: [taken, 0] });
   t.teardown(() => dashboard.close());
-  for (const address of [dashboard.address, `http://127.0.0.1:${alias}/`])
-    t.match(await (await fetch(`${address}site.json`)).json(), { nodes: ["nodes/0"] });
-  (await openDashboard({ ...nodes, ports: { tried: [0], alias: taken } })).close();
+  t.match(await (await fetch(`${dashboard.address}site.json`)).json(), { nodes: ["nodes/0"] });
 });
 
 t.test("TN21: isNodeAt: a web server is no node, but a node that is busy is one", async (t) => {

@@ -36,7 +36,7 @@ function createFixture(follow?: () => unknown) {
 }
 
 async function serve(t: Test, faucet: Faucet | undefined): Promise<string> {
-  const dashboard = await openDashboard({ validators: 1, rpcOf: () => undefined, faucet, ports: { tried: [0] } });
+  const dashboard = await openDashboard({ validators: 1, rpcOf: () => undefined, faucet, ports: [0] });
   t.teardown(() => dashboard.close());
   return new URL(dashboard.address).origin;
 }

@@ -49,7 +49,7 @@ async function startFixture(t: Test, started?: Promise<void>) {
     rpcOf: (validator) => rpcs[validator],
     isHealthy,
     started,
-    ports: { tried: [0] },
+    ports: [0],
   });
   t.teardown(() => dashboard.close());
   const port = Number(new URL(dashboard.address).port);

@@ -86,7 +86,7 @@ export async function status(context: CustodyContext, options?: ReadOptions): Pr
     reserve: amountOf(terms, positivePartOf(-deficitOf(state))),
     owed: amountOf(terms, state.owed),
     covered: amountOf(terms, state.covered + state.burnt),
-    withheld: amountOf(terms, state.withheld ?? 0n),
+    withheld: amountOf(terms, state.withheld),
   };
   const stopping = witnesses.filter((_, position) => hasPosition(state.stoppingWitnesses, position)).map(({ account }) => account);
   const stoppedBy = [state.stoppingGuardian, ...stopping].filter((account) => account !== NOBODY);

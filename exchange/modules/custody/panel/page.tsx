@@ -51,7 +51,7 @@ function Books({ state, money }: Props) {
     ["Held withdrawals", numberText(state.heldCount)],
     ["Owed by accounts", money(state.owed)],
     ["Covered by the venue", money(state.covered + state.burnt)],
-    ["Withheld of deposits", money(state.withheld ?? 0n)],
+    ["Withheld of deposits", money(state.withheld)],
     ["Current withdrawal fee", money(presentFeeOf(state, state.quotedFee))],
     ["Largest withdrawal", money(state.withdrawalMax)],
   ] as const;
