@@ -23,6 +23,8 @@ import { type ComparedRow, type Comparison, compareRow, type Row, type Side } fr
 import { compareEncryption, ENCRYPTION_ROW } from "./encryption_row.ts";
 import { compareFirstBlocks, FIRST_BLOCK_ROW } from "./first_block.ts";
 import { untilInterrupted } from "./harness.ts";
+import { compareInstalled, INSTALLED_ROWS } from "./installed/rows.ts";
+import { type Context, ownCheckout, withInstalled } from "./installed/workspace.ts";
 import { SIGNERS_ROWS, signersSideOf } from "./signers_rate.ts";
 import { compareStarts, START_ROW } from "./start.ts";
 
@@ -35,6 +37,8 @@ export interface ComparisonPlan {
   readonly orders?: OrdersTiming | undefined;
   /** For the rows `warm-…`. The bound of the warm-up is that of all rows. */
   readonly warm: Pick<WarmRowsPlan, "seconds" | "warmUpMsMax" | "wanted">;
+  /** For the rows `installed…`. */
+  readonly installed: Pick<Context, "seconds" | "warmUpMsMax">;
   /** The rows that are no plain run of the testnet, such as `start` and `warm-…`, run only if they are named here. */
   readonly only?: readonly string[];
   readonly cache?: string | undefined;
@@ -80,6 +84,13 @@ export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Compa
       }
       if (only.includes(FIRST_BLOCK_ROW.name)) rows.push(await compareFirstBlocks({ ours: own, theirs: other }, { pairs, say, signal }));
       if (only.includes(START_ROW.name)) rows.push(await compareStarts({ ours: own, theirs: other }, { pairs, say, signal }));
+      if (INSTALLED_ROWS.some((name) => only.includes(name))) {
+        const compared = await withInstalled(other, plan, (theirs) =>
+          withInstalled(ownCheckout(), plan, (ours) => compareInstalled({ ours, theirs }, only, { ...plan.installed, pairs, say, signal })),
+        );
+        if (rows.length === 0) return { against: other.name, seconds: plan.installed.seconds, rows: compared };
+        rows.push(...compared);
+      }
       const hasSteps = orders !== undefined || only.includes(WARM_ORDERS) || only.includes(WARM_PAYLOADS);
       return { against: other.name, seconds: plan.rows.length === 0 && hasSteps ? warm.seconds : seconds, rows };
     }),

@@ -13,6 +13,8 @@ export interface Checkout {
   /** For people: a short hash, or the directory. */
   readonly name: string;
   readonly root: string;
+  /** Absent if the files may differ from every commit. */
+  readonly commit?: string;
 }
 
 export interface CheckoutContext {
@@ -55,11 +57,11 @@ export async function withCheckout<Result>(
   }
   const { cache } = context;
   const name = commit.slice(0, NAME_DIGITS);
-  const kept = cache === undefined ? undefined : { name, root: join(cache, commit) };
+  const kept = cache === undefined ? undefined : { name, root: join(cache, commit), commit };
   if (kept !== undefined && existsSync(kept.root)) return work(kept);
   if (cache !== undefined) mkdirSync(cache, { recursive: true });
   return inDirectory(async (directory) => {
-    const checkout = { name, root: join(directory, "checkout") };
+    const checkout = { name, root: join(directory, "checkout"), commit };
     const archive = join(directory, "checkout.tar");
     mkdirSync(checkout.root);
     await runStep(["git", "archive", "--output", archive, commit], context.repository, context);

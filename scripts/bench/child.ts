@@ -8,6 +8,8 @@ export interface ChildPlan {
   readonly command: string;
   readonly args: readonly string[];
   readonly cwd: string;
+  /** By default that of this process. */
+  readonly env?: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
   readonly deadlineMs: number;
   /** Gets each line of standard error as it comes. */
@@ -27,9 +29,9 @@ const ERROR_LINES_MAX = 30;
 
 /** The signal, the deadline and the exit of this process send SIGTERM: a terminated testnet stops its validators and removes its files,
  *  and a killed one could not. Resolves only when the program has ended. Rejects if it cannot start. */
-export async function runChild({ command, args, cwd, signal, deadlineMs, onErrorLine }: ChildPlan): Promise<ChildResult> {
+export async function runChild({ command, args, cwd, env, signal, deadlineMs, onErrorLine }: ChildPlan): Promise<ChildResult> {
   signal.throwIfAborted();
-  const child = spawn(command, args, { cwd, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(command, args, { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
   const [output, errors] = [lastLinesOf(child.stdout, OUTPUT_LINES_MAX), lastLinesOf(child.stderr, ERROR_LINES_MAX, onErrorLine)];
   const end = (): void => void child.kill("SIGTERM");
   const deadline = setTimeout(end, deadlineMs);

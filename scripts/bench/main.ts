@@ -37,7 +37,11 @@ import { figuresOf, listComponentBenches } from "./components.ts";
 import { ENCRYPTION_ROW } from "./encryption_row.ts";
 import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FIRST_BLOCK_ROW } from "./first_block.ts";
-import { Interrupted } from "./harness.ts";
+import { Interrupted, untilInterrupted } from "./harness.ts";
+import { measureGuides } from "./installed/guides.ts";
+import { measurePeers } from "./installed/peers.ts";
+import { INSTALLED_ROWS } from "./installed/rows.ts";
+import { ownCheckout, withInstalled } from "./installed/workspace.ts";
 import { ONE_BUILDER_BENCH } from "./one_builder.ts";
 import { measureProcessorTime, PROCESSOR_PLANS } from "./processor_time.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
@@ -68,10 +72,13 @@ const CLUSTERS = [
 ];
 const PAGES_BENCH = { name: "pages", about: "what an open trading page costs a full node on one core, polling and with the feed" };
 const PAGES = { name: "--pages", min: 100, max: 10_000, fallback: 5_000 } as const;
+/** These install the package, and so run only if they are named. */
+const INSTALLED_PARTS = { peers: measurePeers, guides: measureGuides };
 const NAMES = [
   "calibration",
   ...[...COMPONENT_BENCHES, ...CLUSTERS, ORDERS_BENCH, PAGES_BENCH, ...PROCESSOR_PLANS].map(({ name }) => name),
   CPU_ORDERS,
+  ...Object.keys(INSTALLED_PARTS),
 ];
 const ROW_NAMES = [
   ...[...ROWS, ...ORDERS_ROWS, ENCRYPTION_ROW, PERPETUALS_ROW].map(({ name }) => name),
@@ -80,6 +87,7 @@ const ROW_NAMES = [
   CPU_ORDERS,
   PAGES_BENCH.name,
   ...[START_ROW, FIRST_BLOCK_ROW, ...SIGNERS_ROWS].map(({ name }) => name),
+  ...INSTALLED_ROWS,
 ];
 const VALIDATORS = { name: "--validators", min: 4, max: 16, fallback: 4 } as const;
 const PAIRS = 3;
@@ -87,6 +95,8 @@ const PAIRS_MAX = 100;
 const SECONDS = 30;
 const SECONDS_MAX = 3_600;
 const STEP_SECONDS = 8;
+const INSTALLED_SECONDS = 3;
+const INSTALLED_WARM_UP_SECONDS = 20;
 const WARM_UP = { name: "--warm-up", min: 0, max: SECONDS_MAX, fallback: WARM_UP_SECONDS_MAX } as const;
 const HOLD = { name: "--hold", min: 1, max: 100_000, fallback: 1 } as const;
 const MINUTES = { name: "--minutes", min: 1, max: 1_440, fallback: 30 } as const;
@@ -96,9 +106,13 @@ const OPTIONS = {
   seconds: {
     type: "string",
     value: "N",
-    about: `length of each cluster run (${SECONDS}), and of each step of orders, pages and warm-… (${STEP_SECONDS})`,
+    about: `length of each cluster run (${SECONDS}), of each step of orders, pages and warm-… (${STEP_SECONDS}), and of each window of peers and installed… (${INSTALLED_SECONDS})`,
   },
-  "warm-up": { type: "string", value: "N", about: `the most seconds that a warm-up waits for a steady rate (${WARM_UP.fallback})` },
+  "warm-up": {
+    type: "string",
+    value: "N",
+    about: `the most seconds that a warm-up waits for a steady rate (${WARM_UP.fallback}; ${INSTALLED_WARM_UP_SECONDS} in peers and installed…)`,
+  },
   step: { type: "string", multiple: true, value: "NAME", about: `only these steps of orders: ${Object.keys(STEPS).join("; ")}` },
   hold: {
     type: "string",
@@ -122,7 +136,7 @@ const OPTIONS = {
   cache: {
     type: "string",
     value: "DIR",
-    about: "keeps the checkout of --against, and the chains and signed orders of cpu-orders, for later runs",
+    about: "keeps the checkout of --against, installed packages, and the chains and signed orders of cpu-orders, for later runs",
   },
   ...CPU_ORDERS_OPTIONS,
   json: { type: "boolean", about: "the report as JSON on standard output, the table on standard error" },
@@ -135,6 +149,8 @@ const USAGE = helpOf(OPTIONS, {
   examples: [
     "npm run bench -- --only loaded --seconds 20",
     "npm run bench -- --only cpu-transfers --validators 4 --validators 16",
+    "npm run bench -- --only peers",
+    "npm run bench -- --against 5910ddecb --only installed",
     "npm run bench -- --against main --only transfers --only median-200",
     "npm run bench -- --against bdc285f0 --only warm-orders --only warm-payloads",
     "npm run bench -- --against 192e7369 --only orders",
@@ -154,6 +170,7 @@ interface Options {
   readonly pairs: number;
   readonly json: boolean;
   readonly warm: ComparisonPlan["warm"];
+  readonly installed: ComparisonPlan["installed"];
   /** Undefined if that part is not wanted. */
   readonly orders: OrdersTiming | undefined;
   readonly pages: Readonly<Record<"pages" | "seconds", number>> | undefined;
@@ -236,11 +253,24 @@ async function measure(options: Options): Promise<number> {
       sections.push(await sectionOf({ name: plan.name, about }, (warmUps) => measureProcessorTime(plan, { ...run, warmUps })));
     }
   }
+  sections.push(...(await measureInstalled(options)));
   const report: Report = { startedAt, machine: describeMachine(), calibration, sections };
   const path = writeReport(report, PROJECT_ROOT);
   (options.json ? process.stderr : process.stdout).write(`${describeReport(report)}\n\n${path}\n`);
   if (options.json) process.stdout.write(`${reportJson(report)}\n`);
   return sections.some(({ failure }) => failure !== undefined) ? 1 : 0;
+}
+
+async function measureInstalled({ only, cache, installed: timing }: Options): Promise<Section[]> {
+  const parts = Object.entries(INSTALLED_PARTS).filter(([name]) => only.includes(name));
+  if (parts.length === 0) return [];
+  return untilInterrupted((signal) =>
+    withInstalled(ownCheckout(), { cache, say }, async (installed) => {
+      const sections: Section[] = [];
+      for (const [, run] of parts) sections.push(...(await run(installed, { ...timing, say, signal })));
+      return sections;
+    }),
+  );
 }
 
 type Named = Pick<Section, "name" | "about">;
@@ -311,6 +341,10 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
   return {
     only,
     warm,
+    installed: {
+      seconds: secondsOr(INSTALLED_SECONDS),
+      warmUpMsMax: 1_000 * integerOf(values["warm-up"], { ...WARM_UP, fallback: INSTALLED_WARM_UP_SECONDS }),
+    },
     orders: hasOrders ? warm : undefined,
     hold: values.hold === undefined ? undefined : { perSecond: integerOf(values.hold, HOLD), seconds: heldSeconds },
     validators: (values.validators ?? [undefined]).map((text) => integerOf(text, VALIDATORS)),

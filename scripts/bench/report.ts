@@ -63,16 +63,20 @@ export function describeReport(report: Report): string {
     lines.push("", "calibration");
     for (const [name, value] of Object.entries(calibration)) lines.push(row(name.replace(/Us$/, ""), numberOf(value), "us", "", ""));
   }
-  for (const section of report.sections) {
-    lines.push("", `${section.name}: ${section.about}`);
-    if (section.failure !== undefined) lines.push(`  failed: ${section.failure}`);
-    for (const figure of section.figures) {
-      const ratio = ratioOf(figure, calibration);
-      const compared = ratio === undefined ? "" : `${numberOf(ratio)} × ${(figure.relativeTo ?? "").replace(/Us$/, "")}`;
-      lines.push(row(figure.name, figure.value === null ? "–" : numberOf(figure.value), figure.unit, compared, figure.target ?? ""));
-    }
-  }
+  for (const section of report.sections) lines.push("", ...linesOf(section, calibration));
   return lines.join("\n");
+}
+
+/** A section's title, and then its failure and its figures. */
+export function linesOf({ name, about, failure, figures }: Section, calibration?: Calibration): string[] {
+  const lines = [`${name}: ${about}`];
+  if (failure !== undefined) lines.push(`  failed: ${failure}`);
+  for (const figure of figures) {
+    const ratio = ratioOf(figure, calibration);
+    const compared = ratio === undefined ? "" : `${numberOf(ratio)} × ${(figure.relativeTo ?? "").replace(/Us$/, "")}`;
+    lines.push(row(figure.name, figure.value === null ? "–" : numberOf(figure.value), figure.unit, compared, figure.target ?? ""));
+  }
+  return lines;
 }
 
 /** Writes the report as JSON, with the ratios, and returns the path. The folder is not under version control. */
