@@ -12,6 +12,7 @@ import { VALIDATORS_DEFAULT } from "../testnet/export/options.ts";
 import { jsonText } from "../testnet/export/parts.ts";
 import { folderOf } from "../testnet/export/placement.ts";
 import { toHex } from "../types/bytes.ts";
+import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import { initNetwork } from "./network_init.ts";
 
 export interface ReplicaNetworkOptions {
@@ -19,6 +20,9 @@ export interface ReplicaNetworkOptions {
   readonly hosts?: readonly string[] | undefined;
   /** The first peer port of a host. The RPC ports follow after the peer ports. Default: those of `sealstone network init`. */
   readonly port?: number | undefined;
+  /** True gives the chain the encrypted mempool, so that no validator sees an entry before its position is final. Writes then take longer.
+   *  Default: false. */
+  readonly sealed?: boolean | undefined;
 }
 
 /** The fullest transaction costs about 1,000 units, so this pays for a million of them a second, for far longer than any chain lives. */
@@ -26,16 +30,18 @@ const FUNDS = 10n ** 24n;
 const ASSET = 1;
 
 /** Throws CommandFailure. */
-export async function writeReplicaNetwork(directory: string, { hosts, port, ...others }: ReplicaNetworkOptions): Promise<void> {
+export async function writeReplicaNetwork(directory: string, options: ReplicaNetworkOptions): Promise<void> {
+  const { hosts, port, sealed = false, ...others } = options;
   const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw usageFailure(`createReplicaNetwork has no option "${unknown}"; it takes hosts and port`);
+  if (unknown !== undefined) throw usageFailure(`createReplicaNetwork has no option "${unknown}"; it takes hosts, port and sealed`);
+  if (typeof sealed !== "boolean") throw usageFailure("sealed must be true or false");
   if (hosts !== undefined && !Array.isArray(hosts as unknown)) throw usageFailure("hosts must be a list of addresses");
   const count = hosts?.length ?? VALIDATORS_DEFAULT;
   const accounts = Array.from({ length: count }, newAccount);
   const replicas = accounts.map(({ id }) => id);
   // The issuer's key is not kept. Only these accounts can ever pay fees, so no stranger can fill the log.
   const template = {
-    parameters: { feeAsset: ASSET },
+    parameters: { feeAsset: ASSET, sealingSuite: sealed ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none },
     assets: [{ asset: ASSET, decimals: 0, issuer: newAccount().id }],
     balances: replicas.map((account) => ({ account, asset: ASSET, amount: `${FUNDS}` })),
     modules: [{ name: "namespaces", parameters: { deposit: "1" } }],

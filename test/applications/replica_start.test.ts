@@ -13,6 +13,7 @@ import t from "tap";
 import { createClient, testnetAccount } from "../../client/index.ts";
 import { findRuntime } from "../../command/runtimes.ts";
 import { openMachine, serve } from "../../examples/kv_store.ts";
+import { readGenesis } from "../../node/config/genesis_file.ts";
 import { createReplicaNetwork } from "../../scripts/entries/node.ts";
 import { createFolder } from "./folder.ts";
 
@@ -152,6 +153,13 @@ t.test("init --replica", async (t) => {
 
   await t.test("SM9: a validator that returns late executes the blocks, since state sync would leave its replica a gap", async (t) => {
     for (const file of configs) t.match(JSON.parse(readFileSync(file, "utf8")), { preferBlockSync: true, history: "all", closed: {} });
+  });
+
+  await t.test("the network has the encrypted mempool only with `sealed`", async (t) => {
+    await createReplicaNetwork(join(path, "sealed"), { hosts: ["127.0.0.1"], sealed: true });
+    const suiteOf = async (name) => (await readGenesis(join(path, name, "127.0.0.1/genesis.json"))).parameters.sealingSuite;
+    t.same([await suiteOf("network"), await suiteOf("sealed")], [0, 1]);
+    await t.rejects(createReplicaNetwork(join(path, "wrong"), { sealed: "no" }), { message: /sealed must be true or false/ });
   });
 
   await t.test("the launcher ends after its replicas, so that a second start finds their ports and files free", async (t) => {
