@@ -4,6 +4,7 @@
 
 import { pause } from "../client/events.ts";
 import { envelopeOf } from "../client/follow.ts";
+import { createJoiner } from "../client/joiner.ts";
 import { ClientError } from "../client/modules/errors.ts";
 import type { PreparedTransaction } from "../client/open.ts";
 import { hasRun } from "../client/taken_nonce.ts";
@@ -18,6 +19,7 @@ import { type EntryOutcome, ReplicaError, type SubmitOptions } from "./interface
 import { createPace, type Pace } from "./pace.ts";
 import type { OnApplied, Reader } from "./reader.ts";
 import { createSharedSearch } from "./shared_search.ts";
+import { createSpacing } from "./spacing.ts";
 import { closeFrame, locateFrame, type Signed, ticketOf } from "./tickets.ts";
 
 /** One `submit`, with all its retries. */
@@ -25,7 +27,15 @@ interface Call extends Pick<SubmitOptions, "onTicket"> {
   readonly data: Uint8Array;
   /** The frame that may append it, or has. */
   attempt?: Attempt | undefined;
+  /** Set while it waits in the joiner. */
+  admission?: Admission | undefined;
   waiter?: (PromiseWithResolvers<unknown> & { readonly sinceMs: number; release(): void }) | undefined;
+}
+
+/** A call that the pace has let through to the joiner. The joiner keeps it even if its caller leaves. */
+interface Admission {
+  readonly call: Call;
+  readonly size: number;
 }
 
 interface Attempt {
@@ -43,8 +53,7 @@ interface Attempt {
   obstacle?: unknown;
 }
 
-/** Few frames are under way unless they are full, so that calls gather behind them. */
-const IN_FLIGHT_MAX = { partial: 4, full: 16 } as const;
+const IN_FLIGHT_MAX = 16;
 const QUEUED_MAX = { calls: 65_536, bytes: 16 * 1024 * 1024 } as const;
 /** The frames whose results are kept for a retry. */
 const WATCHED_MAX = 1_024;
@@ -55,17 +64,27 @@ const STANDING_SHARE = 0.1;
 export class Writer {
   readonly #context: Context;
   readonly #reader: Reader;
+  /** The calls that the pace or the spacing holds back. */
   readonly #queue = new Set<Call>();
+  readonly #join = createJoiner<Admission, void>({
+    sizeMax: FRAME_SPACE_BYTES,
+    underWayMax: IN_FLIGHT_MAX,
+    send: (admissions) => this.#sendFrame(admissions),
+  });
   readonly #waiting = new Set<Call>();
-  /** A signed frame stays until the machine has applied it, or never will. */
-  readonly #inFlight = new Set<Attempt>();
+  /** A signed frame stays until the machine has applied it, or never will. `leave` frees its place in the joiner. */
+  readonly #inFlight = new Map<Attempt, { readonly sentMs: number; leave(): void }>();
   readonly #drivers = new Set<AbortController>();
   readonly #watched = createBoundedMap<string, Attempt>(WATCHED_MAX);
   readonly #search = createSharedSearch(WATCHED_MAX);
   readonly #pace: Pace;
+  readonly #spacing = createSpacing();
   #queuedBytes = 0;
+  #admittedBytes = 0;
+  #admittedEntries = 0;
   #sentEntries = 0;
   #isScheduled = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(context: Context, reader: Reader) {
     this.#context = context;
@@ -75,6 +94,7 @@ export class Writer {
     signal.addEventListener("abort", () => {
       for (const call of this.#waiting) this.#giveUp(call, signal.reason);
       for (const driver of this.#drivers) driver.abort();
+      clearTimeout(this.#timer);
     });
   }
 
@@ -87,8 +107,12 @@ export class Writer {
     // Anybody can copy an id into a frame of their own.
     if (attempt?.sender !== sender) return;
     attempt.results ??= results;
-    if (this.#inFlight.has(attempt))
-      this.#pace.noteApplied({ entries: results.length, machineMs: this.#reader.machineMs, nowMs: performance.now() });
+    const { sentMs } = this.#inFlight.get(attempt) ?? {};
+    if (sentMs !== undefined) {
+      const nowMs = performance.now();
+      this.#pace.noteApplied({ entries: results.length, machineMs: this.#reader.machineMs, nowMs });
+      this.#spacing.noteApplied({ calls: results.length, sentMs, nowMs });
+    }
     if (attempt.calls.length > 0 && attempt.calls.every(({ waiter }) => waiter !== undefined)) this.#watched.delete(id);
     for (const [at, call] of attempt.calls.entries()) this.#release(call)?.resolve(attempt.results[at]);
     // A search for the frame is needless now. A send ends by itself, and aborting it would make the client fetch its keys again.
@@ -133,8 +157,9 @@ export class Writer {
 
   /** A burst is let in whole, since the measured rate may be that of small batches, which cost more for each entry. */
   #isOverloaded(nowMs: number): boolean {
-    if (this.#queue.size >= QUEUED_MAX.calls || this.#queuedBytes >= QUEUED_MAX.bytes) return true;
-    if (this.#queue.size + this.#sentEntries < this.#pace.backlogMax) return false;
+    const unsent = this.#queue.size + this.#admittedEntries;
+    if (unsent >= QUEUED_MAX.calls || this.#queuedBytes + this.#admittedBytes >= QUEUED_MAX.bytes) return true;
+    if (unsent + this.#sentEntries < this.#pace.backlogMax) return false;
     const [oldest] = this.#waiting;
     return nowMs - (oldest?.waiter?.sinceMs ?? nowMs) > STANDING_SHARE * this.#context.deadlineMs;
   }
@@ -147,6 +172,7 @@ export class Writer {
     const { waiter } = call;
     waiter?.release();
     call.waiter = undefined;
+    call.admission = undefined;
     this.#waiting.delete(call);
     if (this.#queue.delete(call)) this.#queuedBytes -= spaceOf(call.data);
     return waiter;
@@ -175,11 +201,13 @@ export class Writer {
 
   #enqueue(call: Call): void {
     this.#queue.add(call);
+    this.#spacing.noteCall();
     this.#queuedBytes += spaceOf(call.data);
     this.#schedule();
   }
 
   #leaveFlight(attempt: Attempt): void {
+    this.#inFlight.get(attempt)?.leave();
     if (!this.#inFlight.delete(attempt)) return;
     this.#sentEntries -= attempt.calls.length;
     attempt.closer?.abort();
@@ -188,48 +216,72 @@ export class Writer {
 
   /** Nothing is sent before the reader has caught up once: the namespace may not exist yet. */
   #schedule(): void {
-    if (this.#isScheduled || this.#queue.size === 0) return;
+    if (this.#isScheduled || this.#queue.size + this.#admittedEntries === 0) return;
     this.#isScheduled = true;
-    const { signal } = this.#context.ending;
-    void Promise.allSettled([this.#reader.reach(0, signal), pauseOneTurn()]).then(() => this.#flush());
+    const admit = (): void => this.#admit();
+    void this.#reader.reach(0, this.#context.ending.signal).then(admit, admit);
   }
 
-  #flush(): void {
+  /** Passes as many calls to the joiner as the pace allows. While the spacing holds them back, only those go that fill a frame. */
+  #admit(): void {
     this.#isScheduled = false;
-    const sender = this.#context.client.account as AccountId;
-    while (this.#inFlight.size < IN_FLIGHT_MAX[this.#queuedBytes < FRAME_SPACE_BYTES ? "partial" : "full"]) {
-      const calls = this.#takeCalls();
-      if (calls.length === 0) break;
-      const attempt = { id: toHex(crypto.getRandomValues(new Uint8Array(FRAME_ID_BYTES))), sender, calls };
-      for (const call of calls) call.attempt = attempt;
-      if (this.#inFlight.size === 0) this.#pace.begin(this.#reader.machineMs);
-      this.#inFlight.add(attempt);
-      this.#sentEntries += calls.length;
-      void this.#drive(attempt);
-    }
-    if (this.#queue.size > 0) for (const attempt of this.#inFlight) void this.#close(attempt);
-  }
-
-  /** Takes the calls of the next frame from the queue. A call whose result would come too late is refused, while that is still safe. */
-  #takeCalls(): readonly Call[] {
-    const calls: Call[] = [];
+    clearTimeout(this.#timer);
     const nowMs = performance.now();
     const entriesMax = this.#pace.inFlightMax(nowMs);
-    let bytes = 0;
+    const waitMs = this.#spacing.waitMs({ framesInFlight: this.#inFlight.size, nowMs });
+    let freeBytes = 0;
     for (const call of this.#queue) {
-      const entriesAhead = this.#sentEntries + calls.length;
-      if (entriesAhead >= entriesMax || bytes + spaceOf(call.data) > FRAME_SPACE_BYTES) break;
-      // The first entry always goes, or a machine that was slow once would never be measured again.
-      if (entriesAhead > 0 && this.#pace.isTooLate({ waitedMs: nowMs - (call.waiter?.sinceMs ?? nowMs), entriesAhead })) {
-        this.#refuse(call);
-        continue;
-      }
-      bytes += spaceOf(call.data);
+      const entriesAhead = this.#sentEntries + this.#admittedEntries;
+      const size = spaceOf(call.data);
+      if (entriesAhead >= entriesMax || (size > freeBytes && waitMs > 0 && this.#queuedBytes < FRAME_SPACE_BYTES)) break;
+      if (this.#refuseIfLate(call, entriesAhead)) continue;
+      freeBytes = (size > freeBytes ? FRAME_SPACE_BYTES : freeBytes) - size;
       this.#queue.delete(call);
-      calls.push(call);
+      this.#queuedBytes -= size;
+      this.#admittedBytes += size;
+      this.#admittedEntries += 1;
+      call.admission = { call, size };
+      void this.#join(call.admission);
     }
-    this.#queuedBytes -= bytes;
-    return calls;
+    if (this.#queue.size === 0 && this.#inFlight.size < IN_FLIGHT_MAX) return;
+    if (waitMs > 0 && Number.isFinite(waitMs)) this.#timer = setTimeout(() => this.#schedule(), waitMs);
+    else for (const attempt of this.#inFlight.keys()) void this.#close(attempt);
+  }
+
+  /** A call whose result would come too late is refused, while that is still safe. The first entry always goes, or a machine that was
+   *  slow once would never be measured again. */
+  #refuseIfLate(call: Call, entriesAhead: number): boolean {
+    const nowMs = performance.now();
+    const isLate = entriesAhead > 0 && this.#pace.isTooLate({ waitedMs: nowMs - (call.waiter?.sinceMs ?? nowMs), entriesAhead });
+    if (isLate) this.#refuse(call);
+    return isLate;
+  }
+
+  /** Resolves when the frame is no longer in flight. */
+  #sendFrame(admissions: readonly Admission[]): Promise<void> {
+    const calls: Call[] = [];
+    for (const admission of admissions) {
+      const { call, size } = admission;
+      this.#admittedEntries -= 1;
+      this.#admittedBytes -= size;
+      if (call.admission !== admission) continue;
+      call.admission = undefined;
+      // It may have waited long for a free place.
+      if (!this.#refuseIfLate(call, this.#sentEntries + calls.length)) calls.push(call);
+    }
+    this.#schedule();
+    if (calls.length === 0) return Promise.resolve();
+    const sender = this.#context.client.account as AccountId;
+    const attempt = { id: toHex(crypto.getRandomValues(new Uint8Array(FRAME_ID_BYTES))), sender, calls };
+    for (const call of calls) call.attempt = attempt;
+    if (this.#inFlight.size === 0) this.#pace.begin(this.#reader.machineMs);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const sentMs = performance.now();
+    this.#inFlight.set(attempt, { sentMs, leave: resolve });
+    this.#spacing.noteSent(sentMs);
+    this.#sentEntries += calls.length;
+    void this.#drive(attempt);
+    return promise;
   }
 
   /** Frees the place of a frame whose callers have left, once the machine has passed the last block that can have it. Never rejects. */
@@ -341,5 +393,3 @@ const noteIn =
   (error: ClientError): void => {
     attempt.obstacle ??= error;
   };
-
-const pauseOneTurn = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 0));

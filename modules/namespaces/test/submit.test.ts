@@ -5,6 +5,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import t from "tap";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
 import { createPace } from "../../../replicate/pace.ts";
+import { createSpacing } from "../../../replicate/spacing.ts";
 import { isSubmission, listMachine, runBlock, startChain } from "../../../test/replicate/replicas.ts";
 import { until } from "../../../test/support/local_nodes.ts";
 
@@ -39,6 +40,27 @@ t.test("SM7: slow start: what is under way doubles while entries are cheap, and 
   for (const entries of [10, 30]) pace.noteApplied({ entries, machineMs: 808, nowMs: 900 });
   t.equal(pace.inFlightMax(900), 51, "two frames in one batch, at 20 ms for each entry");
   t.ok(pace.isTooLate({ waitedMs: 1_500, entriesAhead: 50 }));
+});
+
+t.test("SM4: a frame waits for the one before it, and briefly for the callers of a shared one, but never for a lone caller", async (t) => {
+  const cases = [
+    // Calls of the last frame, its round trip, calls since, frames in flight, and the wait.
+    [1, 40, 1, 0, 0],
+    [8, 40, 7, 0, 20],
+    [8, 40, 8, 0, 0],
+    [8, 9_000, 1, 0, 50],
+    [1, 40, 1, 1, 80],
+    [1, 9_000, 1, 3, 1_000],
+    [1, 40, 1, 4, Number.POSITIVE_INFINITY],
+  ];
+  for (const [calls, nowMs, returned, framesInFlight, waitMs] of cases) {
+    const spacing = createSpacing();
+    spacing.noteApplied({ calls, sentMs: 0, nowMs });
+    for (let call = 0; call < returned; call++) spacing.noteCall();
+    spacing.noteSent(nowMs);
+    t.equal(spacing.waitMs({ framesInFlight, nowMs }), waitMs);
+    if (framesInFlight < 4) t.equal(spacing.waitMs({ framesInFlight, nowMs: nowMs + waitMs }), 0);
+  }
 });
 
 t.test("a validator behind a faulty node", async (t) => {
@@ -191,6 +213,18 @@ t.test("a validator behind a faulty node", async (t) => {
     t.equal(await submitAndLeave(replica, "y"), "notAppended");
     gate.resolve();
     t.match(await replica.submit("z"), /^[1-4]:z$/);
+  });
+
+  await t.test("SM4: calls gather behind a frame that is stuck, and pass it together", async (t) => {
+    const replica = open(t, { name: "stuck" });
+    await replica.submit("a");
+    const [signed, stored] = [Promise.withResolvers(), Promise.withResolvers()];
+    t.teardown(stored.resolve);
+    const stuck = replica.submit("d", { onTicket: () => signed.resolve() ?? stored.promise });
+    await signed.promise;
+    t.same(await Promise.all([replica.submit("b"), replica.submit("c")]), ["1:b", "2:c"]);
+    stored.resolve();
+    t.same([await stuck, await framesOf("stuck")], ["3:d", [["a"], ["b", "c"], ["d"]]]);
   });
 
   await t.test("SM7: frames that never reached the chain give their places to the next calls", async (t) => {
