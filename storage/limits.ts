@@ -66,7 +66,8 @@ export const STORE_LIMITS: StoreLimits = {
   journaledBlockBytesMax: 16_384,
   framesPerLazySync: 256,
   cacheEntriesMax: 32,
-  cacheBytesMax: 8 * 1024 * 1024,
+  // A full block of raw bytes has a little more than 8 MiB.
+  cacheBytesMax: 9 * 1024 * 1024,
   indexQueueRowsMax: 131_072,
   indexSliceRows: 256,
   indexFlushDelayMs: 500,

@@ -125,6 +125,7 @@ export const SHARED_CORE: Crossings<SharedCore> = {
   waitingNoncesOf: "blocking",
   blockAt: "large",
   recentSummary: "blocking",
+  recentOutline: "large",
   heightOf: "blocking",
   boundary: "blocking",
   beatenProof: "blocking",

@@ -80,6 +80,9 @@ export interface StoredBlock {
   readonly operation: OperationEntry | undefined;
 }
 
+/** An executed block without its body. */
+export interface BlockOutline extends Pick<BlockSummary, "blockHash" | "header" | "bid">, Pick<StoredBlock, "finality" | "operation"> {}
+
 /** Without the fields that modules add. */
 export interface AccountQuery {
   readonly account: AccountId;
@@ -134,6 +137,8 @@ export interface NodeCore {
   readonly revision: () => number;
   /** Y4: the cached summary of a recent block; undefined: read it with `blockAt`. */
   recentSummary(height: Height): BlockSummary | undefined;
+  /** Y4: likewise, for a proof, which needs no body. */
+  recentOutline(height: Height): BlockOutline | undefined;
   heightOf(hash: BlockHash): Height | undefined;
   /** The views that led to a height, as far as this node saw them and remembers. */
   viewsOf(height: Height): readonly ViewRecord[] | undefined;

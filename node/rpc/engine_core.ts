@@ -24,9 +24,9 @@ import { type EpochsCore, type NodeEpochs, unlessFixed } from "../machine/epochs
 import type { MeterReadings } from "../machine/meters.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { currentValidators, peerOfValidator, unreachableValidators } from "../network/validator_links.ts";
-import type { NodeCore, StoredBlock, TransactionStatus } from "./core.ts";
+import type { BlockOutline, NodeCore, StoredBlock, TransactionStatus } from "./core.ts";
 import { blockTimeAheadMsOf } from "./diagnostics/clock_message.ts";
-import type { RecentSummaries } from "./readers/block_summaries.ts";
+import type { BlockSummary, RecentSummaries } from "./readers/block_summaries.ts";
 import { COMMIT_WAIT_LIMITS, createCommitCertificates } from "./readers/commit_certificates.ts";
 import { createLanePositions, positionIn } from "./readers/lane_positions.ts";
 import type { SealedProgress } from "./readers/sealed_progress.ts";
@@ -171,6 +171,7 @@ function storeReadersOf({ store, unproven: proofs, summaries }: NodeParts) {
     commitCertificates: createCommitCertificates({ ...COMMIT_WAIT_LIMITS, certificateAt, proofs }),
     beatenProof: (epoch, view) => store.beatenProof(epoch, view),
     recentSummary: summaries.at,
+    recentOutline: (height) => outlineOf(store, summaries.at(height)),
     heightOf: (hash) => store.heightOf(hash),
   } satisfies Partial<EngineCore>;
 }
@@ -215,6 +216,14 @@ function blockAt(store: Store, height: Height): StoredBlock | undefined {
   const block = store.blockAt(height);
   if (finality === undefined || block === undefined) return undefined;
   return { blockHash: finality.blockHash, block, finality, operation: store.operation(height) };
+}
+
+function outlineOf(store: Store, summary: BlockSummary | undefined): BlockOutline | undefined {
+  if (summary === undefined || summary.header.height < store.oldestHeight) return undefined;
+  const { blockHash, header, bid } = summary;
+  const finality = store.finality(header.height);
+  const operation = store.operation(header.height);
+  return finality && operation && { blockHash, header, bid, finality, operation };
 }
 
 function createStatusReader(parts: NodeParts): NodeCore["transaction"] {

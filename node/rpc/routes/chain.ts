@@ -2,7 +2,7 @@
 
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
-import { blockHeaderCodec } from "../../../types/blocks/block.ts";
+import { type Block, blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { type BlockHash, Height, parseHash } from "../../../types/ids.ts";
 import { blockRoute, blockSummary, blocksRoute, certificateRoute, genesisRoute } from "../../../types/rpc/chain.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
@@ -12,7 +12,7 @@ import { Signers } from "../../../types/votes/validator_set.ts";
 import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts";
 import { genesisToJson } from "../../config/genesis_file.ts";
 import { ask } from "../../threads/ask.ts";
-import type { NodeCore, StoredBlock } from "../core.ts";
+import type { BlockOutline, NodeCore, StoredBlock } from "../core.ts";
 import { busy, failureResponse, notFound, pruned } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import { serveStored } from "../http/serve_stored.ts";
@@ -38,22 +38,36 @@ export const chainRoutes = (core: NodeCore): ServedRoute[] => [
   serveStored(core, blockRoute, async ({ heightOrHash }) => {
     const hash = parseHash<BlockHash>(heightOrHash);
     const height = hash === undefined ? Height.of(Number(heightOrHash)) : await ask(core, "heightOf", hash);
+    // Only a ledger needs the body, for the names of results.
+    const recent = height === undefined || core.contents !== undefined ? undefined : await ask(core, "recentOutline", height);
+    if (recent !== undefined) return blockOf(recent, undefined, core);
     const stored = height === undefined ? undefined : await ask(core, "blockAt", height);
-    return stored === undefined ? failureResponse(missingBlock(heightOrHash, height, core)) : blockOf(stored, core);
+    return stored === undefined
+      ? failureResponse(missingBlock(heightOrHash, height, core))
+      : blockOf(outlineOf(stored), stored.block, core);
   }),
 
   serveStored(core, certificateRoute, async ({ height, fast }, { req }) => {
-    const stored = await ask(core, "blockAt", height);
-    if (stored === undefined) return failureResponse(missingBlock(String(height), height, core));
-    const { blockHash, block, finality } = stored;
-    // A waiting request must not hold the block's body.
-    const shown = { blockHash, header: block.header };
+    // A waiting request must not hold the block's body or its receipts.
+    const outline = await outlineAt(core, height);
+    if (outline === undefined) return failureResponse(missingBlock(String(height), height, core));
+    const { blockHash, header, finality } = outline;
+    const shown = { blockHash, header };
     if (fast === 1 || finality.certificate.ballot.kind === "commit") return certificateOf(shown, finality.certificate);
     return core.commitCertificates
       .wait(height, req.raw.signal)
       .then((certificate) => (certificate === undefined ? failureResponse(NO_COMMIT_YET) : certificateOf(shown, certificate)));
   }),
 ];
+
+const outlineOf = ({ block: { header, bid }, ...rest }: StoredBlock): BlockOutline => ({ ...rest, header, bid });
+
+async function outlineAt(core: NodeCore, height: Height): Promise<BlockOutline | undefined> {
+  const recent = await ask(core, "recentOutline", height);
+  if (recent !== undefined) return recent;
+  const stored = await ask(core, "blockAt", height);
+  return stored && outlineOf(stored);
+}
 
 type ListedBlock = Infer<typeof blockSummary>;
 
@@ -87,23 +101,28 @@ function listedBlockOf(summary: BlockSummary, core: NodeCore): ListedBlock {
   return { ...builtBy(summary), height, hash: blockHash, view, stateRoot: executed?.stateRoot, ...counts, timeMs, proposer };
 }
 
-function blockOf({ blockHash, block, operation }: StoredBlock, core: NodeCore): ResponseOf<typeof blockRoute> {
-  const { sealedCount } = block.header;
-  const contents = operation && core.contents?.({ block, operation });
+/** `block` may be undefined if it is executed, and the chain has no ledger. */
+function blockOf(
+  { blockHash, header, bid, operation }: BlockOutline,
+  block: Block | undefined,
+  core: NodeCore,
+): ResponseOf<typeof blockRoute> {
+  const { sealedCount } = header;
+  const contents = block && operation && core.contents?.({ block, operation });
   const withNames = (receipt: TransactionReceipt, index: number) => {
     const { codeName, operationCodeNames } = nameResults(core, receipt, () => contents?.(index));
     return { ...receipt, codeName, operationCodeNames };
   };
   return {
-    ...block.header,
+    ...header,
     hash: blockHash,
-    ...builtBy(block),
-    transactions: operation?.receipts.map(({ hash }) => hash) ?? block.transactions.map(hashTransaction),
+    ...builtBy({ bid }),
+    transactions: operation?.receipts.map(({ hash }) => hash) ?? block?.transactions.map(hashTransaction) ?? [],
     stateRoot: operation?.stateRoot,
     openings: operation?.openings,
     receipts: operation?.receipts.map((receipt, index) => ({ ...withNames(receipt, index), ...lanePositionOf({ sealedCount, index }) })),
     bundleReceipts: operation?.bundleReceipts.map((receipt, position) => ({
-      ...withNames(receipt, block.transactions.length + position),
+      ...withNames(receipt, header.transactionCount + position),
       lane: "bundle",
       position,
     })),

@@ -41,3 +41,16 @@ t.test("Y4: older heights, and blocks that were stored before the start, are lef
     [2, 3],
   );
 });
+
+t.test("Y4: a recent certificate, and a recent block of raw bytes, need no body, and are the same as from the store", async (t) => {
+  const recentOutline = () => ({ ...stored, block: undefined, header: block.header, bid: block.bid });
+  for (const path of ["/v1/certificates/1", "/v1/blocks/1"]) {
+    const ask = (change) =>
+      createRpcApp({ modules: hostedWith(), core: fakeCore({ contents: undefined, ...change }), requestsMax: 1, onError: t.error }).request(
+        path,
+      );
+    const response = await ask({ recentOutline, blockAt: () => undefined });
+    t.equal(response.status, 200, path);
+    t.strictSame(await response.json(), await (await ask({})).json());
+  }
+});

@@ -72,6 +72,7 @@ const UNSEEN = {
   acceptedAtMs: () => undefined,
   sealedTimesOf: () => ({ listedMs: undefined, openedMs: undefined }),
   recentSummary: () => undefined,
+  recentOutline: () => undefined,
   viewsOf: () => undefined,
   proofs: { whenStored: () => undefined, checkEachWhile: () => undefined },
   views: NO_VIEWS,
