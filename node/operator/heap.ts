@@ -2,7 +2,6 @@
  *  otherwise. The flag makes buffers count towards the heap's ordinary limit, which grows with the load. It is set from inside the
  *  process, so it holds however a node is started. */
 
-import { constants, PerformanceObserver } from "node:perf_hooks";
 import process from "node:process";
 import { setFlagsFromString } from "node:v8";
 import { OWN_RUNTIME, type RuntimeName } from "../../command/paths.ts";
@@ -38,43 +37,18 @@ export function growthFlagFor(
   return "--heap-growing-percent=50";
 }
 
-/** V8 sets the next limit by how fast objects are made, and lets buffers grow by at most 30 %. Payloads are buffers with few objects. */
-const BULK_FLAGS = ["--heap-growing-percent=100", "--external-memory-max-growing-factor=2"];
-/** Three full collections within the first time are bulk load. It has ended when one follows the previous after the second. */
-const BULK_MS = { begins: 3_000, ends: 10_000 } as const;
-
-/** Returns a function that takes the time of each full collection, and gives the flags to set then. Undefined if memory is short, or the
- *  operator has chosen. */
-export function createBulkGrowth(threadCount: number, surroundings: HeapSurroundings): ((atMs: number) => readonly string[]) | undefined {
-  const { runtime, givenFlags, memoryBytesMax } = surroundings;
-  if (runtime !== "node" || (memoryBytesMax > 0 && memoryBytesMax < MEMORY_BYTES_MIN)) return undefined;
-  if (givenFlags.some((flag) => /heap.growing.percent|external.memory/.test(flag))) return undefined;
-  // The factor for buffers is only a cap on that of the heap, so it can stay.
-  const usual = [growthFlagFor(threadCount, surroundings) ?? "--heap-growing-percent=0"];
-  let previousMs = Number.NEGATIVE_INFINITY;
-  let secondLastMs = Number.NEGATIVE_INFINITY;
-  let isBulk = false;
-  return (atMs) => {
-    const wasBulk = isBulk;
-    isBulk = wasBulk ? atMs - previousMs < BULK_MS.ends : atMs - secondLastMs < BULK_MS.begins;
-    secondLastMs = previousMs;
-    previousMs = atMs;
-    if (isBulk === wasBulk) return [];
-    return isBulk ? BULK_FLAGS : usual;
-  };
+/** V8 sets the next limit by how fast objects are made, and lets buffers grow by at most 30 %. Payloads are buffers with few objects, so it
+ *  would keep marking the whole heap. Empty if memory is short, or the operator has chosen. */
+export function bulkFlagsFor(threadCount: number, { runtime, givenFlags, memoryBytesMax }: HeapSurroundings): readonly string[] {
+  if (runtime !== "node" || (memoryBytesMax > 0 && memoryBytesMax < MEMORY_BYTES_MIN)) return [];
+  if (givenFlags.some((flag) => /heap.growing.percent|external.memory/.test(flag))) return [];
+  const factor = threadCount === 0 ? 3 : 2;
+  return [`--heap-growing-percent=${100 * (factor - 1)}`, `--external-memory-max-growing-factor=${factor}`];
 }
 
-/** For a node without a ledger, whose live heap is small. It lets the heap double only under bulk load, so an idle node stays as small as
- *  it was. Call it with `tuneHeap`. */
+/** For a node without a ledger, whose live heap is small. Call it after `limitHeapGrowth`. */
 export function growHeapUnderLoad(threadCount: number): void {
-  const flagsAt = createBulkGrowth(threadCount, ownSurroundings());
-  if (flagsAt === undefined) return;
-  new PerformanceObserver((list) => {
-    for (const entry of list.getEntries()) {
-      const { detail } = entry as { readonly detail?: { readonly kind?: number } };
-      if (detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR) for (const flag of flagsAt(entry.startTime)) setFlagsFromString(flag);
-    }
-  }).observe({ entryTypes: ["gc"] });
+  for (const flag of bulkFlagsFor(threadCount, ownSurroundings())) setFlagsFromString(flag);
 }
 
 /** Call it with `tuneHeap`. */

@@ -4,7 +4,7 @@ import process from "node:process";
 import { cachedDataVersionTag } from "node:v8";
 import t from "tap";
 import { commandLineOf, OWN_RUNTIME } from "../../../command/runtimes.ts";
-import { createBulkGrowth, growthFlagFor, heapFlagFor, tuneHeap } from "../../../node/operator/heap.ts";
+import { bulkFlagsFor, growthFlagFor, heapFlagFor, tuneHeap } from "../../../node/operator/heap.ts";
 
 const FLAG = "--external-memory-accounted-in-global-limit";
 const PLAIN = { runtime: "node", v8Version: "14.6.202", givenFlags: [], memoryBytesMax: 0 };
@@ -32,14 +32,11 @@ t.test("SP9: with threads a heap grows by half, unless the operator has chosen",
   t.equal(growthFlagFor(3, { ...PLAIN, givenFlags: ["--heap_growing_percent=200"] }), undefined);
 });
 
-t.test("SP9: a heap may double only while full collections follow each other quickly", async (t) => {
-  const bulk = ["--heap-growing-percent=100", "--external-memory-max-growing-factor=2"];
-  const flagsAt = (threadCount, times) => times.map(createBulkGrowth(threadCount, PLAIN));
-  t.same(flagsAt(0, [0, 600, 8_000, 8_600, 70_000]).flat(), [], "at rest V8 collects in pairs");
-  t.same(flagsAt(0, [0, 300, 600, 5_000, 60_000, 60_600]), [[], [], bulk, [], ["--heap-growing-percent=0"], []]);
-  t.same(flagsAt(3, [0, 300, 600, 60_000]).at(-1), ["--heap-growing-percent=50"]);
+t.test("SP9: for raw bytes a heap and its buffers may triple, or double with threads, unless the operator has chosen", async (t) => {
+  t.same(bulkFlagsFor(0, PLAIN), ["--heap-growing-percent=200", "--external-memory-max-growing-factor=3"]);
+  t.same(bulkFlagsFor(3, PLAIN), ["--heap-growing-percent=100", "--external-memory-max-growing-factor=2"]);
   for (const change of [{ runtime: "deno" }, { memoryBytesMax: 2 ** 29 }, { givenFlags: ["--heap-growing-percent=20"] }])
-    t.equal(createBulkGrowth(0, { ...PLAIN, ...change }), undefined, JSON.stringify(change));
+    t.same(bulkFlagsFor(0, { ...PLAIN, ...change }), [], JSON.stringify(change));
 });
 
 t.test("SP9: this V8 knows the flag: its hash of flags changes exactly when one is set", async (t) => {
