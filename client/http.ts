@@ -161,7 +161,7 @@ export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Ans
     const response = await fetchLike(target.url, {
       method: body === undefined ? "GET" : "POST",
       headers: { ...target.headers, ...(body === undefined ? {} : { "content-type": body.contentType }) },
-      ...(body === undefined ? {} : { body: new Uint8Array(body.bytes) }),
+      ...(body === undefined ? {} : { body: ownBufferOf(body.bytes) }),
       signal: ending.signal,
       redirect: "manual",
     });
@@ -180,6 +180,10 @@ export async function request(fetchLike: Fetch, given: HttpRequest): Promise<Ans
     signal?.removeEventListener("abort", abort);
   }
 }
+
+/** `fetch` copies a body itself, so only a view of a larger or shared buffer is copied here. */
+const ownBufferOf = (bytes: Uint8Array): Uint8Array<ArrayBuffer> =>
+  bytes.buffer instanceof ArrayBuffer && bytes.length === bytes.buffer.byteLength ? new Uint8Array(bytes.buffer) : new Uint8Array(bytes);
 
 /** CL12: a redirect is never followed, since it would carry a body and a password to another host. Requests ask for "manual", because
  *  Cloudflare Workers know no "error". Browsers then show an opaque response with status 0. */

@@ -1,7 +1,7 @@
 /** CL85: a *pack* is one transaction of raw bytes that holds several payloads. Validators know nothing of it. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
-import { asciiBytes, bytesEqual } from "../../types/bytes.ts";
+import { asciiBytes, bytesEqual, concatBytes } from "../../types/bytes.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 
@@ -21,19 +21,37 @@ export interface Pack {
   readonly payloads: readonly Uint8Array[];
 }
 
-/** A random id makes each result unique, also for equal payloads. */
-export function encodePack({ afterMs, payloads }: Pack): Uint8Array {
-  const bytes = new Uint8Array(payloads.reduce((sum, { length }) => sum + LENGTH_BYTES + length, HEADER_BYTES));
-  const view = new DataView(bytes.buffer);
-  bytes.set(TAG);
-  view.setBigUint64(TIME_AT, BigInt(afterMs), true);
-  crypto.getRandomValues(bytes.subarray(ID_AT, HEADER_BYTES));
-  let at = HEADER_BYTES;
-  for (const payload of payloads) {
-    view.setUint32(at, payload.length, true);
-    bytes.set(payload, at + LENGTH_BYTES);
-    at += LENGTH_BYTES + payload.length;
+/** Gathers payloads in one buffer that is used again. A *draft* is a pack whose header is still empty. */
+export class PackDrafter {
+  readonly #bytes = new Uint8Array(TRANSACTION_BYTES_MAX);
+  readonly #view = new DataView(this.#bytes.buffer);
+  /** How much of PACK_SPACE is used. */
+  size = 0;
+
+  /** The payload must fit. */
+  add(payload: Uint8Array): void {
+    this.#view.setUint32(HEADER_BYTES + this.size, payload.length, true);
+    this.#bytes.set(payload, HEADER_BYTES + this.size + LENGTH_BYTES);
+    this.size += LENGTH_BYTES + payload.length;
   }
+
+  takeDraft(): Uint8Array {
+    const draft = this.#bytes.slice(0, HEADER_BYTES + this.size);
+    this.size = 0;
+    return draft;
+  }
+}
+
+export const joinDrafts = (drafts: readonly Uint8Array[]): Uint8Array =>
+  drafts.length === 1
+    ? (drafts[0] as Uint8Array)
+    : concatBytes(drafts.map((draft, index) => draft.subarray(index === 0 ? 0 : HEADER_BYTES)));
+
+/** Writes the header in place. A random id makes each pack unique, also for equal payloads. */
+export function finishPack(bytes: Uint8Array, afterMs: number): Uint8Array {
+  bytes.set(TAG);
+  new DataView(bytes.buffer, bytes.byteOffset).setBigUint64(TIME_AT, BigInt(afterMs), true);
+  bytes.set(crypto.getRandomValues(new Uint8Array(HEADER_BYTES - ID_AT)), ID_AT);
   return bytes;
 }
 

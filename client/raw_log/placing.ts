@@ -3,8 +3,8 @@
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { TransactionHash } from "../../types/ids.ts";
-import { FRAME_BYTES_MAX } from "../../types/limits.ts";
 import { WAIT_MS_MAX } from "../../types/rpc/transactions.ts";
+import { transactionBatchCodec } from "../../types/transactions/transaction_list.ts";
 import { createJoiner } from "../joiner.ts";
 import { OFFSET_BYTES, VERSION_BYTES } from "../submissions.ts";
 import { LATE, type LogNode, type Refusal, unanswered } from "./nodes.ts";
@@ -50,7 +50,7 @@ export function createPlace(node: LogNode, holdMs: number): Place {
     return (hash) => refusals.get(hash) ?? found.then((results) => results.get(hash) ?? LATE);
   }
 
-  const join = createJoiner({ sizeMax: FRAME_BYTES_MAX - VERSION_BYTES, underWayMax: UPLOADS_MAX, send });
+  const join = createJoiner({ sizeMax: transactionBatchCodec.bytesMax - VERSION_BYTES, underWayMax: UPLOADS_MAX, send });
   return async ({ bytes, hash }, signal) => (await join({ bytes, hash, signal, size: OFFSET_BYTES + bytes.length, isPrompt: true }))(hash);
 }
 

@@ -5,14 +5,17 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Height } from "../../types/ids.ts";
 import { createJoiner } from "../joiner.ts";
 import { inputError, show } from "../modules/errors.ts";
+import { atTurnEnd } from "../submissions.ts";
 import { type Appended, type RawLog, RawLogError } from "./interface.ts";
 import { LATE, type Limits, type LogNode, type LogNodes, type LogSettings } from "./nodes.ts";
-import { encodePack, hashOf, isAlive, LENGTH_BYTES, PACK_SPACE } from "./pack.ts";
+import { finishPack, hashOf, isAlive, joinDrafts, LENGTH_BYTES, PACK_SPACE, PackDrafter } from "./pack.ts";
 import { createPlace, type HashedPack, type Place } from "./placing.ts";
 
-interface Call {
+/** The calls of `append` in one turn of the event loop, as far as they fit a pack. They are joined as one and share their promise, since
+ *  objects for each payload would cost more than its bytes. */
+interface Calls {
   readonly size: number;
-  readonly data: Uint8Array;
+  readonly draft: Uint8Array;
   readonly calledMs: number;
 }
 
@@ -35,54 +38,53 @@ const PAYLOAD_BYTES_MAX = PACK_SPACE - LENGTH_BYTES;
 /** Two full blocks. */
 const PACKS_UNDER_WAY_MAX = 128;
 const WAITING_BYTES_MAX = 64 * 2 ** 20;
-/** About what a waiting call takes beside its payload. */
-const CALL_BYTES = 256;
+/** About what the calls of a turn take beside their payloads. */
+const CALLS_BYTES = 512;
 /** A pack names a block that is at most so old, so most of its life is left. */
 const RECENT_MS = 5_000;
 
 export function createAppend(nodes: LogNodes, settings: LogSettings): RawLog["append"] {
   const writer: Writer = { nodes, settings, places: new WeakMap(), recent: undefined };
-  const copyOf = createCopier();
+  const drafter = new PackDrafter();
+  let gathering: { readonly result: PromiseWithResolvers<Appended>; readonly calledMs: number } | undefined;
   let waitingBytes = 0;
-  const join = createJoiner<Call, Appended>({
+  const join = createJoiner<Calls, Appended>({
     sizeMax: PACK_SPACE,
     underWayMax: PACKS_UNDER_WAY_MAX,
-    send: (calls) =>
-      deliver(writer, calls).finally(() => {
-        for (const { size } of calls) waitingBytes -= size + CALL_BYTES;
+    send: (joined) =>
+      deliver(writer, joined).finally(() => {
+        for (const { size } of joined) waitingBytes -= size + CALLS_BYTES;
       }),
   });
+
+  function endGathering(): void {
+    gathering?.result.resolve(join({ size: drafter.size, draft: drafter.takeDraft(), calledMs: gathering.calledMs }));
+    gathering = undefined;
+  }
+
   return (given) => {
     const bytes = typeof given === "string" ? new TextEncoder().encode(given) : given;
     if (!(bytes instanceof Uint8Array)) return Promise.reject(inputError(`A payload must be a Uint8Array or text, not ${show(given)}.`));
     if (bytes.length > PAYLOAD_BYTES_MAX)
       return Promise.reject(inputError(`A payload has at most ${PAYLOAD_BYTES_MAX} bytes, not ${bytes.length}. Split it.`));
     const size = LENGTH_BYTES + bytes.length;
-    if (waitingBytes + size + CALL_BYTES > WAITING_BYTES_MAX)
+    if (waitingBytes + size > WAITING_BYTES_MAX)
       return Promise.reject(new RawLogError("busy", "Too many payloads wait, so this one was not appended. Await earlier calls first."));
-    waitingBytes += size + CALL_BYTES;
-    return join({ size, data: copyOf(bytes), calledMs: performance.now() });
-  };
-}
-
-/** The caller may reuse its buffer at once. Copies share larger buffers, since one for each would cost more than the rest of a call. */
-function createCopier(): (bytes: Uint8Array) => Uint8Array {
-  let buffer = new ArrayBuffer(0);
-  let used = 0;
-  return (bytes) => {
-    if (used + bytes.length > buffer.byteLength) {
-      buffer = new ArrayBuffer(PACK_SPACE);
-      used = 0;
+    if (drafter.size + size > PACK_SPACE) endGathering();
+    if (gathering === undefined) {
+      gathering = { result: Promise.withResolvers(), calledMs: performance.now() };
+      waitingBytes += CALLS_BYTES;
+      atTurnEnd(endGathering);
     }
-    const copy = new Uint8Array(buffer, used, bytes.length);
-    copy.set(bytes);
-    used += bytes.length;
-    return copy;
+    waitingBytes += size;
+    drafter.add(bytes);
+    return gathering.result.promise;
   };
 }
 
-function deliver(writer: Writer, calls: readonly Call[]): Promise<Appended> {
+function deliver(writer: Writer, joined: readonly Calls[]): Promise<Appended> {
   const { nodes, settings } = writer;
+  let draft = joinDrafts(joined.map((calls) => calls.draft));
   /** Undefined while no node has a pack of these calls that could count. */
   let pack: SentPack | undefined;
   /** All calls of the pack share it, so their retries cannot make two packs. */
@@ -93,7 +95,7 @@ function deliver(writer: Writer, calls: readonly Call[]): Promise<Appended> {
       const recent = await recentBlock(writer, node);
       if (!recent.ok) return recent;
       if (signal.aborted) return LATE;
-      pack = packOf(calls, recent.header);
+      pack = packOf(draft, recent.header);
     }
     return place(writer, pack, { node, signal });
   }
@@ -104,6 +106,7 @@ function deliver(writer: Writer, calls: readonly Call[]): Promise<Appended> {
         const { header, sent } = await nodes.ask(submit, { untilMs });
         const height = isAlive(sent, header.timeMs) ? header.height : await search(nodes, sent, { untilMs });
         if (height !== undefined) return { height };
+        draft = draft.slice();
         pack = undefined;
       }
     } catch (error) {
@@ -119,7 +122,7 @@ function deliver(writer: Writer, calls: readonly Call[]): Promise<Appended> {
     return running;
   }
 
-  return run((calls[0] as Call).calledMs + settings.deadlineMs);
+  return run((joined[0] as Calls).calledMs + settings.deadlineMs);
 }
 
 async function recentBlock(writer: Writer, node: LogNode) {
@@ -136,8 +139,8 @@ function noteRecent(writer: Writer, header: BlockHeader, atMs: number): BlockHea
   return writer.recent.header;
 }
 
-function packOf(calls: readonly Call[], { height, timeMs }: BlockHeader): SentPack {
-  const bytes = encodePack({ afterMs: timeMs, payloads: calls.map(({ data }) => data) });
+function packOf(draft: Uint8Array, { height, timeMs }: BlockHeader): SentPack {
+  const bytes = finishPack(draft, timeMs);
   return { bytes, hash: hashOf(bytes), afterMs: timeMs, madeMs: performance.now(), absentUpTo: height };
 }
 

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import t from "tap";
 import { createRawLog } from "../../client/raw_log/index.ts";
-import { decodePack, encodePack, isAlive, PACK_LIFE_MS } from "../../client/raw_log/pack.ts";
+import { decodePack, finishPack, isAlive, PACK_LIFE_MS, PackDrafter } from "../../client/raw_log/pack.ts";
 import { createPackFilter } from "../../client/raw_log/repeats.ts";
 import { asciiBytes, concatBytes, toHex } from "../../types/bytes.ts";
 import { blockAfter, createRawChain, pageOf, refusal } from "./raw_chain.ts";
@@ -20,6 +20,12 @@ const failureOf = (promise) =>
     () => undefined,
     (error) => error,
   );
+
+function encodePack({ afterMs, payloads }) {
+  const drafter = new PackDrafter();
+  for (const payload of payloads) drafter.add(payload);
+  return finishPack(drafter.takeDraft(), afterMs);
+}
 
 /** All entries so far. It orders a last transaction, by which it knows the end. */
 async function entriesOf(chain, options = {}, log = logOf(chain)) {
@@ -165,6 +171,25 @@ t.test("CL87: packs that share a request each get their own block", async (t) =>
   t.equal(paths.filter((path) => path.startsWith("transactions")).length, 3, "one submission, and one status for each block");
 });
 
+t.test("CL87: calls of several turns share a pack behind those under way, and packs fill a request to its last byte", async (t) => {
+  const chain = createRawChain();
+  const log = logOf(chain);
+  const released = Promise.withResolvers();
+  chain.say = () => released.promise;
+  const texts = Array.from({ length: 300 }, (_, index) => String(index));
+  const calls = [];
+  for (const text of texts) {
+    calls.push(log.append(text));
+    await new Promise(setImmediate);
+  }
+  released.resolve();
+  await Promise.all(calls);
+  t.ok(chain.submitted.length <= 129, `${chain.submitted.length} packs`);
+  t.same((await textsOf(chain)).sort(), texts.sort());
+  for (const last of [130_994, 130_995])
+    await t.resolves(Promise.all([...new Array(7).fill(131_028), last].map((length) => log.append(new Uint8Array(length)))));
+});
+
 t.test("CL87: a retry makes a new pack only if the first was in no block of its life, and all retries share it", async (t) => {
   for (const wasInTime of [true, false]) {
     await t.test(`in time: ${wasInTime}`, async (t) => {
@@ -231,7 +256,7 @@ t.test("CL87: waiting payloads are bounded, and bad input is refused", async (t)
   const log = logOf(chain);
   const payload = new Uint8Array(131_028);
   const reasonsOf = (count) => Promise.all(Array.from({ length: count }, async () => (await failureOf(log.append(payload))).reason));
-  t.same(await reasonsOf(513), [...new Array(511).fill("otherChain"), "busy", "busy"]);
+  t.same(await reasonsOf(512), [...new Array(510).fill("otherChain"), "busy", "busy"]);
   t.same(await reasonsOf(1), ["otherChain"], "calls that have ended count no longer");
   for (const bad of [new Uint8Array(131_029), 5, undefined]) t.match(await failureOf(log.append(bad)), { reason: "badInput" });
   for (const bad of [{ after: "3" }, { fromHeight: 0 }, { from: 1 }]) t.throws(() => log.follow(bad), { reason: "badInput" });
