@@ -47,13 +47,20 @@ export async function disableDebuggerOfProgram(): Promise<void> {
     );
 }
 
-const hasNodeFlag = (flag: string): boolean => [...process.execArgv, process.env.NODE_OPTIONS ?? ""].some((flags) => flags.includes(flag));
+function hasNodeFlag(...flags: readonly string[]): boolean {
+  const words = [...process.execArgv, ...(process.env.NODE_OPTIONS ?? "").split(" ")];
+  return words.some((word) => flags.includes(word.split("=")[0] ?? ""));
+}
 
-/** Node handles SIGUSR1 before it runs our first line. Closes a debugger that `--inspect` did not request. */
+/** Deno does not tell a program its flags, and SIGUSR1 always opens this port. */
+const DENO_SIGNAL_PORT = "9229";
+
+/** A runtime can handle SIGUSR1 before it runs our first line. Closes a debugger that `--inspect` may not have requested. */
 async function closeUnaskedDebugger(): Promise<void> {
-  if (OWN_RUNTIME !== "node" || !process.features.inspector || hasNodeFlag("--inspect")) return;
-  const inspector = await import("node:inspector");
-  if (inspector.url() !== undefined) inspector.close();
+  if (!process.features.inspector || hasNodeFlag("--inspect", "--inspect-brk", "--inspect-wait")) return;
+  const { default: inspector } = await import("node:inspector");
+  const url = inspector.url();
+  if (url !== undefined && (OWN_RUNTIME === "node" || new URL(url).port === DENO_SIGNAL_PORT)) inspector.close();
 }
 
 interface ForeignFunctions {

@@ -28,6 +28,7 @@ t.test(
           stdio: "pipe",
         });
       t.match(run([], 'inspector.open(0, "127.0.0.1")'), /^closed$/m, name);
+      t.match(run(["--inspect-port=0"], "inspector.open()"), /^closed$/m, name);
       t.match(run(["--inspect=127.0.0.1:0"], ""), /^open$/m, name);
     }
   },
@@ -54,6 +55,22 @@ t.test(
     t.equal(onDeno(["--allow-ffi"], "scripts/signer.ts", "--help").status, 0);
     const stderr = /^Sealstone needs more permissions, but Deno has refused one \(Requires ffi access/;
     t.match(onDeno([], "scripts/signer.ts", "--help"), { status: 2, stderr }, "a missing permission is named");
+  },
+);
+
+t.test(
+  "Z5: on Deno, startNode closes a debugger on the port of SIGUSR1, and no other",
+  { skip: deno === undefined && "no Deno" },
+  async (t) => {
+    // A test may not take that port, so the debugger only reports it.
+    const printed = (port: number): string => {
+      const input = `import inspector from "node:inspector";
+      Object.assign(inspector, { url: () => "ws://127.0.0.1:${port}/a", close: () => console.log("closes") });
+      await ${START}`;
+      return execFileSync(deno, ["run", "-A", "-"], { cwd: PROJECT_ROOT, encoding: "utf8", input });
+    };
+    t.match(printed(9229), /^closes$/m);
+    t.notMatch(printed(9230), "closes");
   },
 );
 
