@@ -111,6 +111,7 @@ export const GENESIS_OPTIONS = {
     value: "FILE",
     about: "instead of --template: the configuration of a stopped node, whose state the new chain starts with",
   },
+  "restart-heights": { type: "boolean", about: "with --from-store: your application copes with heights that begin at 1 again" },
   json: JSON_OPTION,
   text: TEXT_OPTION,
 } as const;
@@ -264,7 +265,8 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const validators: ValidatorJson[] = [];
   for (const file of words) validators.push(await readValidator(file, warn));
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
-  const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, ...chosen });
+  const restartsHeights = values["restart-heights"];
+  const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, restartsHeights, ...chosen });
   const running = [...genesisModulesOf(genesis, modules), ...(successor?.modules ?? [])];
   const older = describeOlderRevision(Math.max(revisionOf(genesis), successor?.revision ?? 0), running);
   const advice =

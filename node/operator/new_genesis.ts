@@ -31,6 +31,8 @@ export interface NewGenesis extends FinalityChoice, RevisionChoice {
   readonly applicationFile?: string | undefined;
   /** What a chain that continues an old one inherits from it. */
   readonly successor?: Successor | undefined;
+  /** The operator has made sure that the application copes with heights that begin again. */
+  readonly restartsHeights?: boolean | undefined;
 }
 
 /** What a validator contributes to the genesis. */
@@ -54,6 +56,11 @@ export async function createGenesis(options: NewGenesis): Promise<Genesis> {
     throw usageFailure('--application runs in the ledger; remove "application": "null" from the template');
   // A successor chain inherits the old chain's modules, and needs the file only to read that chain's store.
   const application = applicationFile === undefined ? undefined : await loadApplication(applicationFile);
+  if (application !== undefined && successor?.modulesWithRows.includes(application.api.id) && options.restartsHeights !== true)
+    throw usageFailure(
+      `the new chain begins at height 1, and the rows of ${application.api.name} may hold heights of the old one. ` +
+        `If they do, let the new chain's handlers add ${successor.genesis.origin?.height} to \`height\`. Then pass --restart-heights`,
+    );
   const plan = application !== undefined && successor === undefined ? { plan: genesisPlanOf(application, template.plan) } : {};
   const assembled = {
     ...template,

@@ -37,6 +37,8 @@ export interface Successor {
   readonly revision: number;
   /** The names of the modules that the old chain runs. */
   readonly modules: readonly string[];
+  /** The ids of those that have rows. */
+  readonly modulesWithRows: readonly number[];
 }
 
 /** `config` belongs to a stopped node of the old chain. Throws CommandFailure. */
@@ -59,6 +61,9 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
       hasFastFinality: application.query("fastFromHeight") !== undefined,
       revision: revision(),
       modules: ledger === undefined ? [] : runningModulesOf(ledger.modules),
+      modulesWithRows: (ledger?.modules.active ?? [])
+        .filter(({ tables }) => Object.values(tables).some(({ count }) => count > 0))
+        .map(({ api }) => api.id),
     };
   } finally {
     await proofVerifiers.stop();
