@@ -13,7 +13,9 @@ import {
   type Replacement,
   replacedTablesOf,
 } from "../types/modules/replacement.ts";
+import { revision } from "../types/modules/revision.ts";
 import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
+import { changesOf, REVISIONS } from "../types/revisions.ts";
 import { type ModulesResponse, tableRoutesOf } from "../types/rpc/module_routes.ts";
 
 type Known = readonly { readonly api: ModuleApi; readonly isApplication?: boolean }[];
@@ -40,8 +42,23 @@ export function requireSafeReplacements(entries: readonly Entry[], known: Known,
   const errors = [
     ...entries.flatMap((entry) => (list && isOfApplication(entry, known) && findRepeatError(entry, list)) || []),
     ...replacementsOf(entries, known).flatMap((replacement) => findReplacementError(replacement) ?? []),
+    ...(list === undefined ? [] : findUncheckedMigrations(entries, known, list)),
   ];
   if (errors.length > 0) throw usageFailure(errors.join("\n"));
+}
+
+/** Only the ledger can see that `activate` has lost rows. */
+function findUncheckedMigrations(entries: readonly Entry[], known: Known, { modules }: Listed): readonly string[] {
+  const revisions = [...modules, ...entries].filter((each) => ("id" in each ? each.id === revision.id : each.name === revision.name));
+  if (revisions.some(({ version }) => REVISIONS.includes(version) && changesOf(version).namedReplacements)) return [];
+  const applications = entries.filter((entry) => isOfApplication(entry, known));
+  return replacementsOf(applications, known)
+    .filter(({ next }) => Object.values(next.replaces ?? {}).some((fate) => fate !== "discarded"))
+    .map(
+      ({ next }) =>
+        `the chain's revision would not notice if the migration of ${next.name} lost rows; ` +
+        "raise it first, by `sealstone upgrade plan --latest revision`",
+    );
 }
 
 /** Without `--application`, an unknown module without parameters is taken for one. */
@@ -94,6 +111,7 @@ export function replacedTablesText(replaced: readonly ReplacedTable[]): string |
   const lines = replaced.flatMap(({ module, table, fate, rows, keys }) => {
     const count = rows === null ? "an unknown number of rows" : rows === 1 ? "1 row" : `${rows} rows`;
     if (fate === "migrated") return `${module}.${table} has ${count}, which the new version migrates.`;
+    if (fate === "rewritten") return `${module}.${table} has ${count}, which the new version rewrites. It may DELETE some.`;
     const more = rows !== null && rows > keys.length ? [`  and ${rows - keys.length} more`] : [];
     return [
       `${module}.${table} has ${count}, which the plan DELETES.`,

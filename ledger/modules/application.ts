@@ -106,8 +106,9 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   readonly previous?: P;
   /** The version before this one, if a chain has dropped its plan. Nodes need it unchanged, to drop that plan again when they replay. */
   readonly dropped?: DefinedApplication;
-  /** Each table of `previous` that this version changes or lacks: "migrated" if `activate` copies all its rows, "discarded" if any
-   *  are to be deleted. An upgrade that leaves one out is refused. It is no part of the hash. */
+  /** Each table of `previous` that this version changes or lacks: "migrated" if `activate` copies all its rows, "rewritten" if
+   *  it filters, merges or moves them, "discarded" if they are to be deleted. An upgrade that leaves one out is refused. It is no
+   *  part of the hash. */
   readonly replaces?: Named<TableFate>;
   /** They are `ordered` unless they say otherwise, so that a client can also prove that a key is absent. */
   readonly tables?: T;

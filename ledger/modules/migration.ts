@@ -17,12 +17,14 @@ export function findReplacesMistakes(
   return Object.entries(next.replaces ?? {}).flatMap(([name, fate]) => {
     if (!replaced.includes(name))
       return `replaces.${name}: is no table of previous that this version changes or lacks${meantHint(name, replaced) || "; remove it"}`;
-    return fate === "migrated" && !hasActivate ? `replaces.${name}: is "migrated", so add an activate that copies previous.${name}` : [];
+    if (fate === "migrated" && !(name in next.tables))
+      return `replaces.${name}: this version has no such table; write "rewritten" if activate moves the rows into others`;
+    return fate !== "discarded" && !hasActivate ? `replaces.${name}: is "${fate}", so add an activate that copies previous.${name}` : [];
   });
 }
 
-/** Runs `activate`, unless the plan repeats the active version. Throws a TypeError if it has left a row of a migrated table
- *  unread, as after a forgotten cursor, or has added fewer rows to `tables` than the migrated ones had. */
+/** Runs `activate`, unless the plan repeats the active version. Throws a TypeError if it has left a row unread that is not
+ *  discarded, as after a forgotten cursor, or has left a migrated table with fewer rows than it had. */
 export function migrateAll(
   { api: { version, replaces = {} }, tables }: { readonly api: ModuleApi; readonly tables: Readonly<Record<string, TableReader>> },
   migration: Migration,
@@ -30,9 +32,10 @@ export function migrateAll(
 ): void {
   if (migration.fromVersion === version) return;
   const counted = Object.values(migration.fromApi?.tables ?? {}).flatMap((api) =>
-    replaces[api.name] === "migrated" ? [[api.name, countingReads(migration.previous[api.name] as TableReader, api)] as const] : [],
+    (replaces[api.name] ?? "discarded") !== "discarded"
+      ? [[api.name, countingReads(migration.previous[api.name] as TableReader, api)] as const]
+      : [],
   );
-  const before = Object.values(tables).map((table) => ({ table, count: table.count }));
   activate({
     ...migration,
     previous: { ...migration.previous, ...Object.fromEntries(counted.map(([name, { reader }]) => [name, reader])) },
@@ -42,13 +45,10 @@ export function migrateAll(
       throw new TypeError(
         `activate has read ${rowsRead()} of the ${reader.count} rows of previous.${name}, and the others would be deleted`,
       );
+    const kept = tables[name]?.count ?? 0;
+    if (replaces[name] === "migrated" && kept < reader.count)
+      throw new TypeError(`activate has kept ${kept} of the ${reader.count} rows of ${name}; declare it "rewritten" if rows are to go`);
   }
-  const had = counted.reduce((sum, [, { reader }]) => sum + reader.count, 0);
-  const added = before.reduce((sum, { table, count }) => sum + Math.max(0, table.count - count), 0);
-  if (added < had)
-    throw new TypeError(
-      `activate has added ${added} rows for the ${had} of the migrated tables; declare a table "discarded" if some of its rows are to go`,
-    );
 }
 
 /** Counts distinct keys by their bytes, since an object with further fields is a key too. */

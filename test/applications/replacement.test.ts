@@ -87,22 +87,27 @@ tap.test("UP18: a row that is read twice counts once", async (test) => {
   for (const read of readers) await test.rejects(afterTwo(read), /has read 2 of the 3 rows/);
   await test.rejects(
     afterTwo((roles) => roles.get({ id: 3 })),
-    /has added 0 rows/,
+    /has kept 0 of the 3 rows/,
     "all were read",
   );
 });
 
-tap.test("UP18: a migration that reads every row and writes fewer is dropped, unless the table is discarded", async (test) => {
-  const upgraded = async (fate, put, tables = LONGER.tables) => {
-    const activate = ({ tables, previous }) => rowsOf(previous.roles).map(({ id, ...value }) => put(tables, id, value));
+tap.test("UP18: a migration that reads every row and writes fewer is dropped, unless the table is rewritten", async (test) => {
+  const upgraded = async (fate, put, { tables = { ...LONGER.tables, index: ROLES }, limit = 3 } = {}) => {
+    function activate({ tables, previous }) {
+      for (const { key, value } of previous.roles.list({ limit }).entries) put(tables, key, value);
+    }
     return (await createTestChain(previous)).upgrade(next({ tables, replaces: { roles: fate }, activate }));
   };
-  const merge = ({ roles }, id, value) => roles.put({ id: id % 2 }, value);
-  await test.rejects(upgraded("migrated", ok), /has added 0 rows for the 3 of the migrated tables/);
-  await test.rejects(upgraded("migrated", merge), /has added 2 rows for the 3/);
-  test.equal((await upgraded("discarded", merge)).tables.roles.count, 2);
-  const split = ({ odd, even }, id, value) => (id % 2 === 1 ? odd : even).put({ id }, value);
-  test.equal((await upgraded("migrated", split, { odd: ROLES, even: ROLES })).tables.odd.count, 2);
+  const merge = ({ roles }, { id }, value) => roles.put({ id: id % 2 }, value);
+  const move = ({ index }, key, value) => index.put(key, value);
+  await test.rejects(upgraded("migrated", move), /has kept 0 of the 3 rows of roles/, "the rows of another table do not count");
+  await test.rejects(upgraded("migrated", merge), /has kept 2 of the 3/);
+  test.equal((await upgraded("rewritten", merge)).tables.roles.count, 2);
+  await test.rejects(upgraded("rewritten", merge, { limit: 2 }), /has read 2 of the 3/);
+  const renamed = { tables: { index: ROLES } };
+  await test.rejects(upgraded("migrated", move, renamed), /has no such table; write "rewritten"/);
+  test.equal((await upgraded("rewritten", move, renamed)).tables.index.count, 3);
 });
 
 tap.test("UP18: an operation keeps its fields, and only trailing bytes may grow", async (test) => {

@@ -242,6 +242,19 @@ t.test("UP9: a plan activates builders; a new builder registers and builds a blo
   t.hasStrict(await jsonOf(builder, `bundles/${bundle.id}`), { status: "included" });
 });
 
+t.test("UP18: no command takes a migration that the chain's revision would not check", async (t) => {
+  const source = `import { defineApplication, t } from "${new URL("../../scripts/entries/engine.ts", import.meta.url)}";
+    const of = (count, more) => defineApplication({ name: "sum", tables: { sum: { key: {}, value: { count } } }, operations: {}, execute: {}, ...more });
+    export const application = of(t.u32, { version: 2, previous: of(t.u8), replaces: { sum: "migrated" }, activate() {} });`;
+  writeFileSync(at("sum.mjs"), source);
+  const known = plannableOf(await withApplication([], at("sum.mjs")));
+  const revisionAt = (version: number) => ({ id: 25, name: "revision", version });
+  const check = (modules, ...more) => requireSafeReplacements([{ name: "sum", version: 2 }, ...more], known, { modules, lastPlan: null });
+  for (const modules of [[], [revisionAt(4)]]) t.throws(() => check(modules), /raise it first/);
+  t.doesNotThrow(() => check([revisionAt(5)]));
+  t.doesNotThrow(() => check([revisionAt(4)], { name: "revision", version: 5 }));
+});
+
 t.test("UP19: no command takes an application's active or dropped version, and the correction skips it", async (t) => {
   const fileOf = (name: string, imports: string, more: string): string => {
     const source = `import { defineApplication } from "${new URL("../../scripts/entries/engine.ts", import.meta.url)}";

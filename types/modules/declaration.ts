@@ -28,8 +28,9 @@ export interface TableDeclaration {
   readonly ordered?: boolean;
 }
 
-/** UP18: what becomes of the rows of a table that the next version changes or lacks. "migrated": its `activate` copies them. */
-export type TableFate = "migrated" | "discarded";
+/** UP18: what becomes of the rows of a table that the next version changes or lacks. "migrated": its `activate` copies each into
+ *  the table of the same name. "rewritten": it reads them all, and decides what to keep and where. */
+export type TableFate = "migrated" | "rewritten" | "discarded";
 
 export interface QueryDeclaration {
   /** A route of its own, such as `/v1/lending/:owner`. Each `:name` is a field of `input`. */

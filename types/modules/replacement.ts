@@ -41,7 +41,8 @@ export function findReplacementError(replacement: Replacement): string | undefin
     ...unnamed.map(
       ({ name }) =>
         `it ${name in next.tables ? "changes" : "lacks"} the table ${name}, whose rows would be deleted: ` +
-        `copy them in activate and declare replaces: { ${name}: "migrated" }, or declare replaces: { ${name}: "discarded" }`,
+        `copy them in activate and declare replaces: { ${name}: "${name in next.tables ? "migrated" : "rewritten"}" }, ` +
+        `or declare replaces: { ${name}: "discarded" }`,
     ),
     ...NUMBERED_SECTIONS.flatMap((section) => {
       const names = Object.keys(next[section]);

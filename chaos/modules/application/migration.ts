@@ -87,7 +87,7 @@ function borrowedWorkloadOf(chaos: DefinedChaos | undefined, api: ModuleApi): De
 function count(tally: Tally, { name, replaces = {} }: ModuleApi, rows: Readonly<Record<string, readonly unknown[]>>): void {
   tally.addResult(`${MIGRATION}${name}`, "search");
   for (const [table, fate] of Object.entries(replaces)) {
-    if (fate !== "migrated") continue;
+    if (fate === "discarded") continue;
     if ((rows[table]?.length ?? 0) > 0) tally.addResult(`${MIGRATION}${name}.${table}`, "search");
     else tally.expectOperation(`${MIGRATION}${name}.${table}`);
   }
