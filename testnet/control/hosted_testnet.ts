@@ -2,7 +2,6 @@
  *  faucet. */
 
 import { join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { fetchAssetCatalog } from "../../client/catalog.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { createSender } from "../../client/sender.ts";
@@ -14,7 +13,6 @@ import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
-import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { createFaucet, type Faucet } from "../dashboard/faucet.ts";
 import { choosePorts } from "../dashboard/ports.ts";
@@ -23,7 +21,6 @@ import type { TestnetModule } from "../modules/module_testnet.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
 import { TESTNET_VALIDATORS_MAX } from "../options/options.ts";
 import { requireValidators } from "../options/regions.ts";
-import { runningMs } from "../processes/running_time.ts";
 import { ACCOUNTS_SHOWN, type TestnetAccess } from "./banner.ts";
 import { removeDirectory, testnetDirectoryOf } from "./directories.ts";
 import { keepTestnet } from "./keeper.ts";
@@ -61,8 +58,6 @@ export interface HostedTestnet {
 }
 
 const REQUEST_DEADLINE_MS = 30_000;
-const SEALING_DEADLINE_MS = 120_000;
-const POLL_INTERVAL_MS = 100;
 
 /** The testnet's directory must have been claimed. If this throws, nothing of the testnet is left (TN25). */
 export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: HostOptions): Promise<HostedTestnet> {
@@ -99,8 +94,6 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
       async start() {
         await testnet.start();
         const { files } = testnet;
-        if (files.genesis.parameters.sealingSuite !== SEALING_SUITES.none)
-          await Promise.all(testnet.serving.map(({ validator }) => untilSealing(testnet, validator)));
         started.resolve(faucetOf(files, createRpc({ baseUrl: url, deadlineMs: REQUEST_DEADLINE_MS })));
         idleAccounts = files.devAccounts?.slice(ACCOUNTS_SHOWN) ?? [];
         access = await accessOf(files, { url, dashboard, builderUrls: testnet.servingBuilders.map(({ rpc }) => rpc) });
@@ -161,16 +154,4 @@ async function accessOf(
       .filter(({ asset }) => genesis.assets.some((each) => each.asset === asset))
       .map(({ asset, symbol, decimals }) => ({ asset, symbol, amount: formatUnits(amountOf(asset), decimals) })),
   };
-}
-
-/** Waits for the sealing key, which the validators generate during the first blocks. */
-async function untilSealing(testnet: LiveTestnet, validator: number): Promise<void> {
-  for (const untilMs = runningMs() + SEALING_DEADLINE_MS; runningMs() < untilMs; await pause(POLL_INTERVAL_MS)) {
-    const baseUrl = testnet.serving.find((each) => each.validator === validator)?.rpc;
-    if (baseUrl === undefined) throw new CommandFailure("crash", `validator ${validator} ended before it had a sealing key`);
-    const answer = await createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS }).sealing();
-    if (answer.ok && answer.value.type === "live") return;
-  }
-  const seconds = SEALING_DEADLINE_MS / 1_000;
-  throw new CommandFailure("liveness", `validator ${validator} has no sealing key after ${seconds} s; is the machine overloaded?`);
 }

@@ -8,6 +8,7 @@ import type { FinalityChoice } from "../../command/finality_option.ts";
 import type { RevisionChoice } from "../../command/revision_option.ts";
 import { type RuntimeChoice, runtimeOf } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
 import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
@@ -36,6 +37,7 @@ import { createLiveFaults, outcomeOf } from "./live_faults.ts";
 import { createLiveModules, type LiveModules, type LiveModulesOptions } from "./live_modules.ts";
 import { createObserver, LOOK_INTERVAL_MS } from "./observer.ts";
 import { describeEnded, performProcessAct } from "./process_acts.ts";
+import { untilSealing } from "./sealing_wait.ts";
 import type { LiveStatus } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
@@ -65,7 +67,8 @@ export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, Signe
 }
 
 export interface LiveTestnet {
-  /** Resolves when the first block is final and the modules' workload runs. Throws CommandFailure. */
+  /** Resolves when the first block is final, the development chain has its sealing key, and the modules' workload runs. Throws
+   *  CommandFailure. */
   start(): Promise<LiveStatus>;
   /** Performs any command but `down`, and returns its response. `injection` identifies it for `isCurrent`. Throws CommandFailure. */
   perform(command: unknown, injection?: symbol): Promise<unknown>;
@@ -142,7 +145,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   /** Clients use only honest validators, since a Byzantine one may drop transactions. */
   const honest = (): readonly ServingValidator[] => cluster.serving().filter(({ validator }) => !faults.isByzantine(validator));
 
-  async function startLoad(files: NetworkFiles): Promise<void> {
+  async function prepareLoad(files: NetworkFiles): Promise<void> {
     const { createWorkload } = await import("../run/workload.ts");
     const { application, applicationFile, validators } = options;
     const memory = chaos === undefined ? {} : { rememberMs: Number.POSITIVE_INFINITY };
@@ -160,8 +163,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     const finalized = (): number => monitor.agreement.transactions;
     const targets = () => honest().map(({ validator, rpc }) => ({ validator, rpc: guests.frontOf(validator) ?? rpc }));
     ({ load } = await createWorkload({ options: plan, files, client, targets, finalized, ...memory }));
-    load.pace(loadPerSecond);
-    load.start();
+  }
+
+  function startLoad(): void {
+    if (shutdown.signal.aborted) return;
+    load?.pace(loadPerSecond);
+    load?.start();
   }
 
   async function registerBuilders(files: NetworkFiles): Promise<void> {
@@ -176,12 +183,16 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     const files = await (options.isClosed === true ? guests.startClosed(builders, cluster.start) : cluster.start());
     networkFiles = files;
     await signers?.start(cluster);
-    if (chaos?.chain === undefined) await startLoad(files);
+    if (chaos?.chain === undefined) await prepareLoad(files);
+    // Blocks of the load would take the cores from the DKG, for which the user waits.
+    const awaitsKey = options.isDevChain === true && files.genesis.parameters.sealingSuite !== SEALING_SUITES.none;
+    if (!awaitsKey) startLoad();
     if (builders > 0 && chaos !== undefined) await cluster.startBuilders();
     const untilMs = runningMs() + FIRST_FINAL_DEADLINE_MS;
     for (;;) {
       const status = await look();
       if (status.finalHeight > 0) {
+        if (awaitsKey) await untilSealing(cluster).then(startLoad);
         void watch(shutdown.signal);
         if (builders > 0 && chaos === undefined) await registerBuilders(files);
         await modules.begin({ files, targets: honest, finalHeight });
