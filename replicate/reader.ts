@@ -251,11 +251,13 @@ export class Reader {
       throw new ReplicaError("pruned", message, { index, cause: new Error(error.advice.replace(/ Or begin at .*/, ""), { cause: error }) });
     }
     if (error.reason === "namespaceNotFound" && create && this.position.after === undefined) {
-      await client.namespace.open({ name }, { prove: !log.isOwn, signal: ending.signal }).catch((failure: unknown) => {
+      try {
+        return void (await client.namespace.open({ name }, { prove: !log.isOwn, signal: ending.signal }));
+      } catch (failure) {
         if (isPaidFailure(failure) && failure.reason !== "nameTaken")
           throw new ReplicaError("unreadable", `The replica cannot open "${name}".`, { cause: failure });
         this.obstacle = failure;
-      });
+      }
     } else if (error.reason === "wrongCursor" || !(this.hasBegun || isPassing(error))) {
       throw new ReplicaError("unreadable", `The replica cannot read "${name}".`, { cause: error });
     }
