@@ -98,11 +98,11 @@ export async function stateOf(
     const { value, height } = orThrow(await raw.overview({}, options), UNREAD);
     return { ...required(value), height };
   }
-  // The node may be of a release that has no other query.
+  // Version 1 has no other query.
   const { value, height } = orThrow(await raw.status({}, options), UNREAD);
   const { feeAsset } = (await context.client.chain()).genesis.parameters;
   const witnesses = required(value).witnesses.map((each) => ({ ...each, quote: 0n, quotedAtMs: 0 }));
-  return { ...NO_CONTROLS, ...required(value), witnesses, version: 1, feeAsset, heldCount: 0, height };
+  return { ...NO_CONTROLS, ...required(value), witnesses, version: 1, feeAsset, heldCount: 0, withheld: 0n, height };
 }
 
 /** Takes 32 bytes in hex, with or without "0x". Throws ClientError "badInput". */
