@@ -15,7 +15,7 @@ import { assert } from "../types/assert.ts";
 import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import { BLOCK_GAS_MAX, fixedPrices } from "../types/fees/prices.ts";
-import { BLOCK_EXPIRIES_MAX, BLOCK_WORK_MAX, EXPIRY_WORK } from "../types/fees/work.ts";
+import { BLOCK_EXPIRIES_MAX, BLOCK_WORK_MAX, ENTRY_GAS, EXPIRY_WORK, laneEntriesOf } from "../types/fees/work.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/root_limits.ts";
@@ -38,7 +38,7 @@ import { PAIR_BYTES, receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
 import { PENDING_STATES } from "./tables/record_layout.ts";
 import { GroupExecutor } from "./transactions/group_executor.ts";
 import { NOT_RUN } from "./transactions/not_run.ts";
-import { releasePending } from "./transactions/operation_executor.ts";
+import { releasePending } from "./transactions/release_pending.ts";
 import { applyFailures } from "./transactions/routing.ts";
 import { createSenderReader } from "./transactions/sender_state.ts";
 import { type CostTerms, feesOf, gasCounterOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
@@ -250,7 +250,9 @@ export class BlockExecutor {
       if (code !== "ok") return NOT_RUN[code];
       this.#advance(index);
       const before = work.spent;
-      const outcome = executor.executeOpened(transaction, opened[index] as OpenResult, gasMax);
+      // GW20: the entries that a ciphertext took keep their gas, however long the lane is.
+      const ownGas = this.#state.changes.joinedCalls ? ENTRY_GAS * laneEntriesOf(transaction.sealed?.sizeClass ?? 0) : 0;
+      const outcome = executor.executeOpened(transaction, opened[index] as OpenResult, Math.max(gasMax, ownGas));
       used[index] = work.spent - before;
       return outcome;
     });

@@ -22,6 +22,11 @@ export const REVISION_5_CHANGES = {
     modules: ["rekey"],
     without: "A thief's agent keeps its rights after a change of keys, if the node that lists the agents lies or lags.",
   },
+  joinedCalls: {
+    revision: 5,
+    modules: ["kernel"],
+    without: "Operations of modules and applications cannot share a transaction safely, so the SDK sends each alone, which is slower.",
+  },
 
   // Validators and upgrades.
   ownersAccept: {

@@ -30,6 +30,8 @@ export function laneAgain(given: {
   /** f + 1. */
   readonly threshold: number;
   readonly rules: ProtocolRules;
+  /** GW20: ciphertexts count by their size classes. */
+  readonly countsEntries?: boolean;
 }): readonly string[] {
   const { height, lists, below, threshold, rules } = given;
   const lot = rules === 1 ? "" : listsRootOf(lists);
@@ -45,9 +47,11 @@ export function laneAgain(given: {
   });
   const lane: string[] = [];
   let bytes = 0;
+  let entries = 0;
   for (const { entry } of ranked) {
     bytes += ENVELOPE_BYTES + 256 * 2 ** entry.sizeClass;
-    if (lane.length === LANE_MAX || bytes > LANE_BYTES_MAX) break;
+    entries += [1, 2, 4][entry.sizeClass] ?? 8;
+    if (lane.length === LANE_MAX || bytes > LANE_BYTES_MAX || (given.countsEntries === true && entries > 512)) break;
     lane.push(entry.id);
   }
   return lane;

@@ -108,10 +108,12 @@ export function createSealedLaneChecker(
   function findLaneError(block: Block, seen: SealedBlock): string | undefined {
     const { header, lists, transactions } = block;
     const below = blocks.chainOf(header.parentHash, EXPIRY_HEIGHTS_MAX);
-    const whole = laneAgain({ height: header.height, rules: header.rules, lists, below, threshold: count - quorum + 1 });
-    // GW7. A chain that began without the bound may have got it by a plan.
-    const isBounded = changesOf(cluster.revision ?? 0).pricedWork || seen.lane.length === PRICED_LANE_MAX;
-    const lane = isBounded ? whole.slice(0, PRICED_LANE_MAX) : whole;
+    const given = { height: header.height, rules: header.rules, lists, below, threshold: count - quorum + 1 };
+    // GW7, GW20. A chain that began without a bound may have got it by a plan.
+    const changes = changesOf(cluster.revision ?? 0);
+    const counted = laneAgain({ ...given, countsEntries: true });
+    const whole = changes.joinedCalls || seen.lane.length === counted.length ? counted : laneAgain(given);
+    const lane = changes.pricedWork || seen.lane.length === PRICED_LANE_MAX ? whole.slice(0, PRICED_LANE_MAX) : whole;
     const differs = lane.length !== seen.lane.length || lane.some((id, index) => id !== seen.lane[index]);
     if (differs) return `has the lane ${seen.lane.map(brief).join(" ")} instead of ${lane.map(brief).join(" ")}`;
     const { hashes } = bodyOf(block);

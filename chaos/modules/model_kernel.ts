@@ -26,7 +26,7 @@ import { DeterminismCheck, type FindingOrigin } from "./determinism.ts";
 import { ModelAudit } from "./model_audit.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
 import { ModelDeposits } from "./model_deposits.ts";
-import { actingCountOf, allowanceOf, GAS_SLOT, gasSlotResultOf, modelGasOf, runsWithoutWork } from "./model_gas.ts";
+import { actingCountOf, allowanceAt, inertResultOf, modelGasOf, runsWithoutWork } from "./model_gas.ts";
 import { ModelModule, type ModuleHost } from "./model_module.ts";
 import { acceptPlan, hashUpgrades, type ModelUpgrades } from "./model_plans.ts";
 import { HEAD, readRun, slotBytes, splitRuns } from "./model_runs.ts";
@@ -154,19 +154,19 @@ export class KernelModel {
   gasOf(slots: readonly Operation[]): number {
     if (this.#pricedFromHeight === undefined) return slots.length;
     const legacy = this.#options.modules.flatMap(({ state }) => (state?.api.legacy === undefined ? [] : [state.api]));
-    return modelGasOf(slots, [...this.#active.map(({ api }) => api), ...legacy]);
+    return modelGasOf(slots, [...this.#active.map(({ api }) => api), ...legacy], this.changes());
   }
 
-  /** GW2: call before the operations of each transaction. */
-  allow(slots: readonly Operation[]): void {
-    this.#calls.allowance = allowanceOf(this.gasOf(slots));
+  /** GW2, GW19: call before each linked chain of a transaction, with the position of its first slot. */
+  allow(slots: readonly Operation[], start: number): void {
+    this.#calls.allowance = allowanceAt(slots, start, this) ?? this.#calls.allowance;
   }
 
   /** GW2, GW3: the result of an operation that the rules of work alone decide. */
   workResultOf(slot: Operation): number | undefined {
-    if (this.#pricedFromHeight === undefined) return undefined;
-    if (slot.kind === GAS_SLOT) return this.#count("(gas slot)", gasSlotResultOf(slot));
-    return this.#calls.allowance < 0 && !runsWithoutWork(slot) ? MODULE_CODES.workExceeded : undefined;
+    const [isPriced, inert] = [this.#pricedFromHeight !== undefined, inertResultOf(slot, this.changes())];
+    if (isPriced && inert !== undefined) return this.#count(inert.name, inert.code);
+    return isPriced && this.#calls.allowance < 0 && !runsWithoutWork(slot) ? MODULE_CODES.workExceeded : undefined;
   }
 
   /** GW4: for a module with a legacy placement. Returns false, and stops the transaction, unless its allowance covers the work. */

@@ -3,7 +3,7 @@
 
 import type { WorkloadOperation } from "../../ledger/modules/chaos_definition.ts";
 import { PRICE_MULTIPLE_MAX } from "../../types/fees/prices.ts";
-import { gasSlot } from "../../types/fees/work.ts";
+import { gasSlot, PART_SLOT } from "../../types/fees/work.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, Scenario, UpgradeStep } from "../scenario/manifest.ts";
@@ -78,7 +78,10 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
   function drawSlots(api: ModuleApi, { account }: Actor, first: WorkloadOperation | undefined): readonly Operation[] {
     const transfer = () => transferTo(workload, stream.pick(senders));
     const slots = drawer.transaction(api, account, transfer, first && longOperationOf(api, first.operation, first.input));
-    return gasStream.chance(GAS_SLOT_CHANCE) ? [...slots, sampleGasSlot(gasStream)] : slots;
+    if (!gasStream.chance(GAS_SLOT_CHANCE)) return slots;
+    const gas = sampleGasSlot(gasStream);
+    // GW19: behind a part slot, the gas buys the operations nothing.
+    return gas.index % 4 === 1 ? [...slots, PART_SLOT, gas] : [...slots, gas];
   }
 
   function act(atUs: number): void {

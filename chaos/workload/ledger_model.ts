@@ -298,7 +298,8 @@ export class LedgerModel {
 
   #pricing(): Pricing {
     const from = this.kernel.pricedFromHeight ?? 0;
-    return { gasOf: (slots) => this.kernel.gasOf(slots), isInGrace: from > 0 && this.height < from + MODEL_GRACE_BLOCKS };
+    const isInGrace = from > 0 && this.height < from + MODEL_GRACE_BLOCKS;
+    return { gasOf: (slots) => this.kernel.gasOf(slots), isInGrace, hasParts: this.kernel.changes().joinedCalls };
   }
 
   #content({ envelope, content }: ModelSealed, laneLength: number): ModelReceipt {
@@ -318,12 +319,12 @@ export class LedgerModel {
   /** One code for each slot. An operation is a run of slots, of which the last one may link it to the next. */
   #operations(payload: Actions): number[] {
     const codes: number[] = [];
-    this.kernel.allow(payload.operations);
     const runs = this.kernel.split(payload.operations);
     const isLinked = (at: number): boolean => ((runs[at]?.at(-1)?.flags ?? 0) & 1) === 1;
     for (let start = 0, end = 0; start < runs.length; start = ++end) {
       while (end < runs.length - 1 && isLinked(end)) end++;
       this.#commitChain();
+      this.kernel.allow(payload.operations, codes.length);
       const isUndoable = end > start || this.#groupUndo !== undefined;
       const chain = runs.slice(start, end + 1);
       let [index, code]: [number, number] = [codes.length, OP.ok];

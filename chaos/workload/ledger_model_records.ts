@@ -86,6 +86,7 @@ export interface ModelSealed {
   readonly envelope: Pick<TransactionPayload, "chainId" | "sender" | "nonce" | "expiryHeight"> & {
     readonly gasLimit: number;
     readonly fee: number;
+    readonly sizeClass?: number;
   };
   readonly content: readonly Operation[] | "badSeed" | "badBody" | "returned" | "contentMalformed";
 }
@@ -140,6 +141,7 @@ export function isFunded(payer: ModelAccount, amount: bigint): boolean {
 export interface Pricing {
   gasOf(slots: readonly Operation[]): number;
   readonly isInGrace: boolean;
+  readonly hasParts?: boolean;
 }
 
 const BY_SLOTS: Pricing = { gasOf: ({ length }) => length, isInGrace: false };
@@ -155,13 +157,14 @@ export function termsOf(given: TransactionPayload | Pick<ModelSealed, "envelope"
   return { ...given, offered: given.feeMax, required, fee: given.feeMax >= required && given.feeMax < cost ? given.feeMax : cost };
 }
 
-/** FE4, GW7: whether a sealed content may run, in a lane of this length. */
+/** FE4, GW7, GW20: whether a sealed content may run, in a lane of this length. */
 export function fitsGas(sealed: ModelSealed, given: { parameters: ChainParameters; pricing: Pricing; laneLength: number }): boolean {
   const { envelope, content } = sealed;
   if (typeof content === "string" || content.length > envelope.gasLimit) return false;
   const { parameters, pricing, laneLength } = given;
   const gas = pricing.gasOf(content);
-  if (gas > content.length && gas * laneLength > MODEL_LANE_GAS) return false;
+  const ownGas = pricing.hasParts === true ? ([256, 512, 1_024][envelope.sizeClass ?? 0] ?? 2_048) : 0;
+  if (gas > Math.max(content.length, ownGas) && gas * laneLength > MODEL_LANE_GAS) return false;
   return pricing.isInGrace || envelope.fee >= parameters.feePerTransaction + parameters.feePerOperation * gas;
 }
 

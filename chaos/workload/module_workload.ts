@@ -4,6 +4,7 @@ import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { BlsBackend, VerifyEd25519 } from "../../types/backends.ts";
 import { declaredWeightsOf, gasOfOperations, weightsOf } from "../../types/fees/gas.ts";
+import { PART_WEIGHT } from "../../types/fees/work.ts";
 import type { AccountId, ChainId, StoreId } from "../../types/ids.ts";
 import type { KeyChange } from "../../types/members/member_request.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -25,7 +26,13 @@ export interface WorkloadHooks {
 
 /** GW1: the most gas that slots have at any revision, with any version of these modules. */
 export function createGasOf(modules: readonly Pick<WorkloadHooks, "state">[]): (slots: readonly Operation[]) => number {
-  const weights = weightsOf(declaredWeightsOf(modules.flatMap(({ state }) => state?.api ?? [])), { hasGasSlots: true });
+  const weights = weightsOf(
+    declaredWeightsOf(
+      modules.flatMap(({ state }) => state?.api ?? []),
+      [PART_WEIGHT],
+    ),
+    { hasGasSlots: true },
+  );
   return (slots) => gasOfOperations(slots, weights);
 }
 

@@ -12,7 +12,7 @@ import {
   STORAGE_DEPOSIT_ACCOUNT,
   type TransactionPayload,
 } from "../../types/transactions/transaction.ts";
-import { GAS_SLOT } from "../modules/model_gas.ts";
+import { GAS_SLOT, PART_SLOT } from "../modules/model_gas.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { Actions, ModelSealed } from "./ledger_model_records.ts";
 import { firstDefined, type ModelHooks, type ReceiptBank, type ReceiptRules, type Transfer } from "./module_model.ts";
@@ -229,6 +229,7 @@ class Receipts implements ReceiptLedger {
     const { sender, name, timeMs } = by;
     switch (kind) {
       case GAS_SLOT:
+      case PART_SLOT:
         return undefined;
       case OPERATION_KINDS.openAccount: {
         this.#hold(account, asset);

@@ -43,7 +43,8 @@ export interface SealedLaneInput {
   readonly isOrdered: (id: TransactionHash) => boolean;
   /** The parent's `leftovers`. */
   readonly firstListed: FirstListed;
-  readonly capacity: { readonly count: number; readonly bytes: number };
+  /** `entriesOf`: how much of `count` a ciphertext of this size class takes (GW20). Left out: 1. */
+  readonly capacity: { readonly count: number; readonly bytes: number; readonly entriesOf?: (sizeClass: number) => number };
   /** The tie-break seed: 32 bytes derived from the lists (LN7). Undefined under rules 1. */
   readonly lot: Uint8Array | undefined;
 }
@@ -57,10 +58,12 @@ export interface SealedLaneOrder {
 export function orderSealedLane(input: SealedLaneInput): SealedLaneOrder {
   const candidates = candidatesOf(input);
   const lane: ListEntry[] = [];
+  let count = 0;
   let bytes = 0;
   for (const { entry } of candidates.toSorted(compareRanks(input))) {
     bytes += envelopeBytesOf(entry.sizeClass);
-    if (lane.length === input.capacity.count || bytes > input.capacity.bytes) break;
+    count += input.capacity.entriesOf?.(entry.sizeClass) ?? 1;
+    if (count > input.capacity.count || bytes > input.capacity.bytes) break;
     lane.push(entry);
   }
   const laneIds = new Set(lane.map(({ id }) => id));

@@ -16,7 +16,7 @@ import {
 } from "../../types/fees/prices.ts";
 import { BELOW_PRICES, belowGasOf, TOO_MUCH_GAS } from "../../types/fees/refusals.ts";
 import { HOOK_STEP, resolveWeight } from "../../types/fees/weight_list.ts";
-import { TRANSACTION_GAS, WORK_PER_GAS } from "../../types/fees/work.ts";
+import { PART_WEIGHT, TRANSACTION_GAS, WORK_PER_GAS } from "../../types/fees/work.ts";
 import { HUB, SHARDS_MAX } from "../../types/markets/root_limits.ts";
 import { changesOf } from "../../types/revisions.ts";
 import { OPERATION_BYTES, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
@@ -90,6 +90,8 @@ export class FeeMeter {
     const raised = named.flatMap((weight) => resolveWeight(weight, active) ?? []);
     const ofPend = state.changes.bindingReservations && raised.find(({ kind }) => kind === OPERATION_KINDS.pend);
     if (ofPend) raised.push({ ...ofPend, kind: OPERATION_KINDS.reserve });
+    // GW19: the SDK also learns from this weight that the chain has parts.
+    if (state.changes.joinedCalls) raised.push(PART_WEIGHT);
     // GW1: a module with a legacy placement counts whether it is open or not, since nodes open it at different times.
     const legacy = state.options.modules.flatMap(({ api }) => (api.legacy === undefined ? [] : [api]));
     this.weightList = this.isPriced ? declaredWeightsOf([...legacy, ...active], raised) : raised;
@@ -147,8 +149,13 @@ export class FeeMeter {
   /** The gas of the transaction in the reader. For a sealed one it is the gas limit until the content is loaded. */
   gasOfLoaded(): number {
     const { operationCount, hasSlots, isSealed, kind } = this.#reader;
-    if (hasSlots) return this.#gasOfSlots();
+    if (hasSlots) return this.gasOfRange(0, operationCount);
     return isSealed ? operationCount : Math.max(operationCount, this.weights.transactions[kind] as number);
+  }
+
+  /** The gas of the reader's slots from `first` up to `end`. */
+  gasOfRange(first: number, end: number): number {
+    return gasOfSlots(this.#slots, SLOTS_AT + first * OPERATION_BYTES, SLOTS_AT + end * OPERATION_BYTES, this.weights);
   }
 
   /** L2, FE3: what the transaction in the reader pays if it is open and has this gas. It is above the offer only if that is refused. */
@@ -240,7 +247,7 @@ export class FeeMeter {
 
   /** SH14: returns the paid gas of the running operation in these slots, in thousandths, and notes it for its shard. */
   countOnShard(shard: number, first: number, end: number): number {
-    const gas = this.#part * gasOfSlots(this.#slots, SLOTS_AT + first * OPERATION_BYTES, SLOTS_AT + end * OPERATION_BYTES, this.weights);
+    const gas = this.#part * this.gasOfRange(first, end);
     if (shard !== HUB) this.#shardGas[shard] = (this.#shardGas[shard] as number) + gas;
     return gas;
   }
@@ -273,10 +280,6 @@ export class FeeMeter {
     if (earlierFloors === undefined) return false;
     const cost = Math.min(costAt(earlierFloors, operationCount, isSealed ? "sealed" : "open"), FEE_LIMIT - 1);
     return offer >= this.#parts.runtime.price(cost, operationCount);
-  }
-
-  #gasOfSlots(): number {
-    return gasOfSlots(this.#slots, SLOTS_AT, SLOTS_AT + this.#reader.operationCount * OPERATION_BYTES, this.weights);
   }
 
   #isPriorityKind(): boolean {

@@ -2,7 +2,7 @@
 
 import { type Queries, TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { GAS_KIND } from "../../types/fees/work.ts";
+import { GAS_KIND, PART_KIND } from "../../types/fees/work.ts";
 import type { OpenModule } from "../ledger_state.ts";
 import { idWords } from "../tables/record_layout.ts";
 import type { Routing } from "../transactions/routing.ts";
@@ -47,7 +47,7 @@ export class Dispatch {
       this.hooks.push(hooks);
       const { operationKinds = [], transactionKinds = [] } = api.legacy ?? {};
       const isKernels =
-        operationKinds.some((kind) => isKernelOperation(kind) || kind === GAS_KIND) ||
+        operationKinds.some((kind) => isKernelOperation(kind) || kind === GAS_KIND || kind === PART_KIND) ||
         transactionKinds.some((kind) => kind <= TRANSACTION_KINDS.keygen);
       assert(!isKernels, "L27: no module claims the kernel's own kinds");
       for (const kind of operationKinds) claim(this.operations, kind, hooks.operations);

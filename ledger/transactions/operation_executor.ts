@@ -2,7 +2,7 @@
  *  checks everything before it changes anything; only linked chains need the undo log. Works on words, without BigInt. */
 
 import { assert } from "../../types/assert.ts";
-import { GAS_KIND } from "../../types/fees/work.ts";
+import { GAS_KIND, PART_KIND } from "../../types/fees/work.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
@@ -20,8 +20,10 @@ import type { BlockContext } from "../modules/hooks.ts";
 import type { LongExecutor } from "../modules/long_executor.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
-import { gasSlotCode } from "../work/gas_slot.ts";
+import { gasSlotCode, partSlotCode } from "../work/gas_slot.ts";
+import { NO_PART, Parts } from "../work/parts.ts";
 import type { WorkMeter } from "../work/work_meter.ts";
+import { releasePending } from "./release_pending.ts";
 import type { Router } from "./routing.ts";
 import { isKernelOperation, OPERATION, PAYLOAD } from "./transaction_bytes.ts";
 import type { TransactionReader } from "./transaction_reader.ts";
@@ -47,6 +49,7 @@ export class OperationExecutor {
   readonly #meter: FeeMeter;
   readonly #runtime: LongExecutor["runtime"];
   readonly #work: WorkMeter;
+  readonly #parts: Parts;
   readonly #accountKey = new Uint32Array(ACCOUNT.keyWords);
   readonly #pendingKey = new Uint32Array(PENDING.keyWords);
   #nowMs = 0;
@@ -74,25 +77,27 @@ export class OperationExecutor {
     this.#long = long;
     this.#runtime = long.runtime;
     this.#work = long.runtime.frame.work;
+    this.#parts = new Parts(dispatch.reader, meter, this.#work);
   }
 
   /** Runs the operations of the transaction in the reader; one code for each slot. */
   run(context: BlockContext): Outcome {
     const { tenancy } = this.#runtime;
     const { journal, log } = this.#state.accounts;
-    if (tenancy === undefined && journal === undefined && log === undefined) return this.runAll(context);
+    const nextPart = this.#state.changes.joinedCalls ? this.#parts.beginFirst() : NO_PART;
+    if (tenancy === undefined && journal === undefined && log === undefined) return this.runAll(context, nextPart);
     if (log !== undefined) log.running = this.#reader;
     if (journal !== undefined) journal.running = this.#reader;
     tenancy?.begin();
-    const outcome = this.runAll(context);
+    const outcome = this.runAll(context, nextPart);
     tenancy?.end(this.#reader);
     if (journal !== undefined) journal.running = undefined;
     if (log !== undefined) log.running = undefined;
     return outcome;
   }
 
-  /** `run` without the renewal of rent. */
-  runAll({ timeMs, rules }: BlockContext): Outcome {
+  /** `run` without the renewal of rent. `secondPart` is the slot at which the first allowance ends (GW19). A call has only one. */
+  runAll({ timeMs, rules }: BlockContext, secondPart = NO_PART): Outcome {
     this.#nowMs = timeMs;
     this.#rules = rules;
     this.#payerAsset = -1;
@@ -101,7 +106,8 @@ export class OperationExecutor {
     if (this.#isLong(0) && !this.#long.hasPlan && this.#long.acceptFirstPlan(this.#reader.hash)) return allOk(count);
     const { router } = this.#dispatch.routing;
     let codes: number[] | undefined;
-    for (let index = 0; index < count; ) {
+    for (let index = 0, nextPart = secondPart; index < count; ) {
+      if (index === nextPart) nextPart = this.#parts.begin(index);
       const next = this.#endOf(index);
       const isLinked = this.#isLinked(next - 1);
       const end = isLinked ? this.#chainEnd(next) : next;
@@ -200,6 +206,7 @@ export class OperationExecutor {
     const handler = this.#handlers[kind];
     if (handler === undefined && kind === GAS_KIND && this.#work.isOn)
       return hasReservedFlag ? CODES.reservedFlag : gasSlotCode(this.#words, at);
+    if (this.#isPartSlot(kind)) return hasReservedFlag ? CODES.reservedFlag : partSlotCode(this.#words, at);
     if (handler === undefined && !this.#hasKind(kind)) return CODES.unknownKind;
     if (hasReservedFlag) return CODES.reservedFlag;
     const refusal = this.#admit(at);
@@ -221,9 +228,13 @@ export class OperationExecutor {
     return isKernelOperation(kind) && kind <= KINDS_MAX[this.#rules];
   }
 
+  #isPartSlot(kind: number): boolean {
+    return kind === PART_KIND && this.#state.changes.joinedCalls;
+  }
+
   /** GW2: cancels run even after the allowance is spent. */
   #needsNoWork(kind: number): boolean {
-    return kind === GAS_KIND || this.#handlers[kind]?.urgent?.kinds.includes(kind) === true;
+    return kind === GAS_KIND || this.#isPartSlot(kind) || this.#handlers[kind]?.urgent?.kinds.includes(kind) === true;
   }
 
   /** MK14: runs the modules' `admit` hooks on the operation at word `at`. */
@@ -379,18 +390,6 @@ export class OperationExecutor {
     this.#accountKey[ACCOUNT.asset] = asset;
     return this.#accountKey;
   }
-}
-
-/** Ends a pending transfer without moving anything: voided by its payee, or expired (L8). */
-export function releasePending(state: LedgerState, slot: number, endState: number): void {
-  const { accounts, pendings } = state;
-  const amount = pendings.table.words(slot);
-  const payer = pendings.field(slot, PENDING.payerSlot);
-  const payee = pendings.field(slot, PENDING.payeeSlot);
-  const isReleased = accounts.release(payer, payee, amount, recordOffset(slot) + PENDING.amount);
-  assert(isReleased, "L8: what is pending was reserved on both sides");
-  pendings.resolve(slot, endState, undefined);
-  state.deposits.release(PENDINGS_TABLE, slot - 1);
 }
 
 export function allOk(count: number): Outcome {

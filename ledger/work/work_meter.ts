@@ -36,6 +36,8 @@ export class WorkMeter {
   readonly budget = new BlockBudget();
   /** The value of `spent` at which the allowance ends. */
   #limit = UNLIMITED;
+  /** `#limit` when the running transaction began. */
+  #wholeLimit = UNLIMITED;
   /** `spent` when the running transaction began, and the least that it takes from the block. */
   #start = 0;
   #least = 0;
@@ -143,7 +145,15 @@ export class WorkMeter {
     this.#least = this.isExceeded ? 0 : least;
     this.#start = this.spent;
     this.#limit = this.spent + Math.min(room, allowance);
+    this.#wholeLimit = this.#limit;
     this.#prepaid = 0;
+  }
+
+  /** GW19: replaces what is left of the allowance with that of the transaction's next part. Work beyond earlier parts' allowances
+   *  shortens it only if the block has no more. */
+  beginPart(allowance: number): void {
+    this.#limit = Math.min(this.spent + allowance, Math.max(this.#wholeLimit, this.#blockEnd));
+    this.isExceeded = this.spent > this.#limit;
   }
 
   end(): void {

@@ -61,6 +61,27 @@ export function gasSlot(gas: number): Operation {
   return { kind: GAS_KIND, flags: 0, index: gas, asset: 0, account: ZERO_HASH as string as AccountId, amount: 0n, reference: 0 };
 }
 
+/** GW19: the kind of a part slot. Its gas buys WORK_BASE, so that a part has the allowance of a transaction of its own. */
+export const PART_KIND = 14;
+export const PART_WEIGHT = { kind: PART_KIND, module: 0, operation: 0, gas: WORK_BASE / WORK_PER_GAS } as const;
+export const PART_SLOT: Operation = {
+  kind: PART_KIND,
+  flags: 0,
+  index: 0,
+  asset: 0,
+  account: ZERO_HASH as string as AccountId,
+  amount: 0n,
+  reference: 0,
+};
+
+/** GW20: the gas that one entry of the sealed lane may always have. */
+export const ENTRY_GAS = 256;
+/** GW20: larger classes count no more than this one, so that filling a lane by entries takes as many ciphertexts as by bytes. */
+export const ENTRIES_CLASS_MAX = 3;
+
+/** GW20: how many of the sealed lane's entries a ciphertext of this size class takes. */
+export const laneEntriesOf = (sizeClass: number): number => 2 ** Math.min(sizeClass, ENTRIES_CLASS_MAX);
+
 /** GW2: the least gas whose allowance covers this work. */
 export const gasForWork = (work: number): number => Math.max(0, Math.ceil((work - WORK_BASE) / WORK_PER_GAS));
 

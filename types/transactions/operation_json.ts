@@ -1,6 +1,6 @@
 /** An operation as the RPC shows it. Nodes write it, and the dashboard compares it with the proven bytes. */
 
-import { GAS_KIND } from "../fees/work.ts";
+import { GAS_KIND, PART_KIND } from "../fees/work.ts";
 import { type AccountId, ZERO_HASH } from "../ids.ts";
 import { decodeMarketOperation, hasAccountField } from "../markets/market_operation.ts";
 import type { ModuleApi } from "../modules/declaration.ts";
@@ -10,7 +10,9 @@ import type { operationFields } from "../rpc/transactions.ts";
 import type { Infer } from "../schema/index.ts";
 import { OPERATION_KINDS, type Operation } from "./transaction.ts";
 
-const KIND_NAMES = new Map<number, string>(Object.entries({ ...OPERATION_KINDS, gas: GAS_KIND }).map(([name, kind]) => [kind, name]));
+const KIND_NAMES = new Map<number, string>(
+  Object.entries({ ...OPERATION_KINDS, gas: GAS_KIND, part: PART_KIND }).map(([name, kind]) => [kind, name]),
+);
 
 const NOBODY = ZERO_HASH as string as AccountId;
 

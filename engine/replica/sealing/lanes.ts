@@ -9,7 +9,7 @@ import { listsRootOf } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { hashToBytes } from "../../../types/codec.ts";
-import { LANE_SEALED_MAX } from "../../../types/fees/work.ts";
+import { LANE_SEALED_MAX, laneEntriesOf } from "../../../types/fees/work.ts";
 import type { BlockHash, Height, TransactionHash } from "../../../types/ids.ts";
 import { BLOCK_SEALED_MAX, LISTED_BLOCKS_MAX, SEALED_EXPIRY_HEIGHTS_MAX, SEALED_LANE_BYTES_MAX } from "../../../types/limits.ts";
 import { ordersLaneByLists } from "../../../types/protocol_rules.ts";
@@ -58,6 +58,8 @@ const NOTHING_LISTED: FirstListed = new Map();
 const CAPACITY = { count: BLOCK_SEALED_MAX, bytes: SEALED_LANE_BYTES_MAX } as const;
 /** Where work is priced, the sealed lane holds fewer transactions (GW7). */
 const PRICED_CAPACITY = { ...CAPACITY, count: LANE_SEALED_MAX } as const;
+/** Where calls are joined, a larger ciphertext may have more gas, and counts as several (GW20). */
+const JOINED_CAPACITY = { ...PRICED_CAPACITY, entriesOf: laneEntriesOf } as const;
 
 /** `threshold` is f + 1. `executed`: the last LANE_MEMORY_BLOCKS executed blocks, ascending. `head`: the last of them, or genesis. */
 export function createLanes(options: {
@@ -149,7 +151,7 @@ export function createLanes(options: {
         threshold,
         isOrdered: (id) => isOrdered(parentHash, id),
         firstListed: nodes.get(parentHash)?.leftovers ?? NOTHING_LISTED,
-        capacity: changes?.pricedWork === true ? PRICED_CAPACITY : CAPACITY,
+        capacity: changes?.joinedCalls === true ? JOINED_CAPACITY : changes?.pricedWork === true ? PRICED_CAPACITY : CAPACITY,
         lot: ordersLaneByLists(rules) ? hashToBytes(listsRootOf(lists)) : undefined,
       });
     },

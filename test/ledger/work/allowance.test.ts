@@ -8,14 +8,14 @@ import { applicationState, defineApplication } from "../../../ledger/modules/app
 import { Frame } from "../../../ledger/modules/frame.ts";
 import { hasCache, legacyWorkOf, uncounted } from "../../../ledger/work/module_work.ts";
 import { fees } from "../../../types/fees/fees.ts";
-import { gasSlot } from "../../../types/fees/work.ts";
+import { gasSlot, PART_SLOT } from "../../../types/fees/work.ts";
 import { MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { MODULES } from "../../support/modules.ts";
 import { ALICE, BOB, FEE_ASSET, operation, transfer } from "../ledger_fixture.ts";
 import { call, genesisPlanOf, linkedToNext, ModuleFixture } from "../modules/module_fixture.ts";
-import { burn, busy, REVISION, run, WorkFixture } from "./work_fixture.ts";
+import { burn, busy, feeOf, REVISION, REVISION_4, run, WorkFixture } from "./work_fixture.ts";
 
 const PAY = transfer(BOB, 1n);
 const EXCEEDED = "workExceeded";
@@ -39,6 +39,31 @@ t.test("GW2: no rollback restores it, and behind its end only cancels run", asyn
   const withMarkets = fixture.ledger.service("markets") !== undefined;
   t.same(fixture.send([...burn(999), PAY, place, cancel]), [EXCEEDED, EXCEEDED, EXCEEDED, withMarkets ? asCancel : EXCEEDED]);
   t.same(fixture.send([PAY]), ["ok"]);
+});
+
+t.test("GW19: each part has the allowance that it would have alone, whatever the others use", async (t) => {
+  const fixture = new WorkFixture();
+  const resultsOf = (...parts) => fixture.send(parts.flatMap((slots, at) => (at === 0 ? slots : [PART_SLOT, ...slots]))).join(" ");
+  t.equal(resultsOf(burn(80), burn(80), burn(80)), "ok ok ok ok ok");
+  t.equal(resultsOf([...burn(999), PAY], burn(80), [PAY]), `${EXCEEDED} ${EXCEEDED} ok ok ok ok`);
+  t.equal(resultsOf(burn(81), burn(0), burn(81)), `${EXCEEDED} ok ok ok ${EXCEEDED}`, "none borrows or inherits");
+  t.equal(resultsOf([...burn(160), gasSlot(10)], burn(81)), `ok ok ok ${EXCEEDED}`, "a gas slot counts for its own part");
+  t.same(fixture.charge(fixture.transaction([PAY, PART_SLOT, PAY])), ["ok", feeOf(10) + 2]);
+  t.same(fixture.send([...linkedToNext(burn(144)), PART_SLOT]), ["ok", "ok"], "within a chain it only adds gas");
+  const malformed = [{ index: 1 }, { asset: 1 }, { flags: 2 }].map((field) => ({ ...PART_SLOT, ...field }));
+  t.same(fixture.send([...burn(999), ...malformed, PAY]), [EXCEEDED, "reservedField", "reservedField", "reservedFlag", "ok"]);
+});
+
+t.test("GW19: before revision 5 a part slot is of an unknown kind, and divides nothing", async (t) => {
+  const fixture = new WorkFixture({ revision: REVISION_4 });
+  t.same(fixture.send([...burn(81), PART_SLOT, ...burn(81), PAY]), ["ok", "unknownKind", EXCEEDED, EXCEEDED]);
+});
+
+t.test("GW19: parts do not pass the block's work with what is counted afterwards", async (t) => {
+  const hooks = ({ work }) => ({ operations: { plain: () => work.chargeAfter(500_000) ?? "ok" } });
+  const fixture = new WorkFixture({ hooks });
+  fixture.send(Array.from({ length: 8 }, () => [PART_SLOT, ...run("plain")]).flat());
+  t.same([...fixture.work.transactions], [1_500_000]);
 });
 
 t.test("GW2: a step cannot swallow the end of the allowance", async (t) => {

@@ -19,7 +19,7 @@ import { MODULES } from "../../support/modules.ts";
 import { builtBy, register } from "../bundle_fixture.ts";
 import { BOB, FEE_ASSET, operation, transfer } from "../ledger_fixture.ts";
 import { linkedToNext } from "../modules/module_fixture.ts";
-import { burn, feeOf, run, WorkFixture } from "./work_fixture.ts";
+import { burn, feeOf, REVISION_4, run, WorkFixture } from "./work_fixture.ts";
 
 const { gasSlot } = figures;
 const PLAIN = run("plain");
@@ -105,6 +105,18 @@ t.test("GW7: a sealed content has its share of the lane", async (t) => {
   const fixture = new WorkFixture();
   const laneOf = (gas) => [fixture.sealed(10 ** 6, [gasSlot(gas)]), ...times(3, () => fixture.sealed(100, [PAY]))];
   t.same([fixture.resultsOf(laneOf(32_768))[0], fixture.resultsOf(laneOf(32_769))[0]], ["ok", "gasLimitExceeded"]);
+});
+
+t.test("GW20: from revision 5, a content may have 256 gas for each entry that its size class takes", async (t) => {
+  function resultOf(setting, sizeClass, gas) {
+    const fixture = new WorkFixture(setting);
+    const large = fixture.sealed(10 ** 6, [gasSlot(gas)]);
+    large.sealed.sizeClass = sizeClass;
+    return fixture.resultsOf([large, ...times(255, () => fixture.sealed(100, [PAY]))])[0];
+  }
+  for (const [sizeClass, gasMax] of [512, 512, 1_024, 2_048, 2_048].entries())
+    t.same([resultOf({}, sizeClass, gasMax), resultOf({}, sizeClass, gasMax + 1)], ["ok", "gasLimitExceeded"], `class ${sizeClass}`);
+  t.equal(resultOf({ revision: REVISION_4 }, 3, 513), "gasLimitExceeded");
 });
 
 t.test("GW7: a failing bundle holds 1,023 signatures for free at revision 0, and far fewer work than a block's from then on", async (t) => {

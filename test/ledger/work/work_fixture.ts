@@ -4,7 +4,7 @@
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
-import { revision } from "../../../types/modules/revision.ts";
+import { revision, revisionModuleOf } from "../../../types/modules/revision.ts";
 import { t } from "../../../types/schema/index.ts";
 import { encodeContent } from "../../../types/sealing/envelope.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
@@ -12,6 +12,7 @@ import { ALICE, BOB, FEE_ASSET, FEE_PER_OPERATION, FEE_PER_TRANSACTION, testGene
 import { call, genesisPlanOf, ModuleFixture, validatorsOf } from "../modules/module_fixture.ts";
 
 export const REVISION = plannedModuleOf(revision, { recordDeposit: 0n, recordsMax: 2 ** 25 });
+export const REVISION_4 = plannedModuleOf(revisionModuleOf(4));
 export const feeOf = (gas: number): number => FEE_PER_TRANSACTION + FEE_PER_OPERATION * gas;
 
 export const DECLARATION = {
@@ -47,6 +48,8 @@ export const openedOf = (transactions) => transactions.flatMap(({ message }) => 
 
 export interface Setting {
   readonly isPriced?: boolean;
+  /** The plan's entry for the module `revision`. */
+  readonly revision?: typeof REVISION;
   /** Further keys of the declaration, and further handlers. */
   readonly costs?: object;
   readonly hooks?: (context) => object;
@@ -59,7 +62,15 @@ export interface Setting {
 export class WorkFixture extends ModuleFixture {
   readonly done: { work: number; signatures: number };
 
-  constructor({ isPriced = true, costs = {}, hooks = () => ({}), flags = {}, planned = [], more = {} }: Setting = {}) {
+  constructor({
+    isPriced = true,
+    revision: entry = REVISION,
+    costs = {},
+    hooks = () => ({}),
+    flags = {},
+    planned = [],
+    more = {},
+  }: Setting = {}) {
     const done = { work: 0, signatures: 0 };
     const api = defineModule({ ...DECLARATION, ...costs });
     const state = implement(api, (context) => {
@@ -86,7 +97,7 @@ export class WorkFixture extends ModuleFixture {
       return { operations: Object.fromEntries(operations), verify: { alone: () => true }, prepaid, ...added };
     });
     const balances = [ALICE, BOB].map((account) => ({ account, asset: FEE_ASSET, amount: 10n ** 12n }));
-    const modules = [...planned, ...(isPriced ? [REVISION] : []), plannedModuleOf(api)];
+    const modules = [...planned, ...(isPriced ? [entry] : []), plannedModuleOf(api)];
     const genesis = { ...testGenesis({ rules: 2, balances, builderBondMin: 1_000n }), validators: validatorsOf([0, 1, 2, 3]) };
     const verifyEd25519 = () => ++done.signatures > 0;
     super({

@@ -108,6 +108,16 @@ t.test("GW7: with priced work a lane has 512 transactions, and the others stay l
   t.same([old.lane.length, priced.lane, priced.leftovers.size], [600, old.lane.slice(0, 512), 88]);
 });
 
+t.test("GW20: from revision 5, a larger ciphertext takes up to 8 of the lane's entries", async (t) => {
+  function lengthsOf(sizeClass) {
+    const lanes = createLanes({ threshold: 2, executed: [], head: hashOf(0) });
+    const entries = Array.from({ length: 600 }, (_, at) => ({ ...ENTRY, sizeClass, id: hashOf(1_000 + at), expiryHeight: Height.of(9) }));
+    const child = { height: Height.of(1), rules: LATEST_RULES, lists: [listOf(entries)] };
+    return [4, 5].map((revision) => lanes.laneOver(hashOf(0), { ...child, changes: changesOf(revision) }).lane.length).join(" ");
+  }
+  t.same([0, 1, 2, 3, 4, 8].map(lengthsOf), ["512 512", "512 256", "512 128", "512 64", "512 64", "63 63"]);
+});
+
 t.test("a block whose parent is not known yet, as after a restart, counts once the parent is known", async (t) => {
   const [first, second, third] = [blockAt(1, [], false), blockAt(2, [ENTRY], true), blockAt(3, [], false)];
   const lanes = createLanes({ threshold: 2, executed: [], head: hashOf(0) });
