@@ -45,7 +45,7 @@ export interface OfferRequest extends FeeOptions {
   readonly floors?: PerDimension | undefined;
   /** Those of a certified state, which raise the default cap of a sealed offer (FE16). */
   readonly provenPrices?: PerDimension | undefined;
-  /** Of gas slots that the caller has chosen, and that joined orders need (OL16). The default cap of a sealed offer allows for it. */
+  /** Of gas slots that the caller has chosen, and that joined orders need (CL68). The default cap of a sealed offer allows for it. */
   readonly addedGas?: number | undefined;
   /** CL20: adds a random amount to an advised offer of the kind "open". */
   readonly isSpread?: boolean | undefined;

@@ -4,7 +4,7 @@ import "./codecs.ts";
 
 import { gasRoute } from "../types/fees/gas_route.ts";
 import type { FeeQuote } from "../types/fees/routes.ts";
-import { GAS_KIND, type GasEstimate, gasForWork, gasSlot, SLOT_GAS_MAX } from "../types/fees/work.ts";
+import { GAS_KIND, type GasEstimate, gasForWork, gasSlot, PART_KIND, SLOT_GAS_MAX } from "../types/fees/work.ts";
 import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
@@ -45,11 +45,29 @@ export const extraGasOf = ({ gas, gasNeeded }: Pick<GasEstimate, "gas" | "gasNee
 export function canTakeGasSlot(operations: readonly Operation[], { isSealed }: { readonly isSealed: boolean }): boolean {
   const slotsMax = isSealed ? SEALED_OPERATIONS_MAX : TRANSACTION_OPERATIONS_MAX;
   if (findOperationsError(operations, slotsMax - 1) !== undefined || operations.some(({ kind }) => kind === GAS_KIND)) return false;
+  // GW19: it would count for the last part alone.
+  if (hasParts(operations)) return false;
   // A gas slot would complete a linked chain that its sender has left open.
   return ((operations.at(-1)?.flags ?? 0) & OPERATION_FLAG_LINKED) === 0;
 }
 
-/** OL16: returns a function that gives the gas which a large margin account's orders need beyond their own in a busy block (X132). A node
+export const hasParts = (operations: readonly Operation[]): boolean => operations.some(({ kind }) => kind === PART_KIND);
+
+/** GW19, GW20: whether the chain has parts and lane entries, by a node's word. */
+export const quotesParts = (quote: FeeQuote | undefined): boolean =>
+  [quote?.weights, quote?.furtherWeights].some((weights) => weights?.some(({ kind }) => kind === PART_KIND));
+
+/** The operations that may move money between the ledger's accounts. */
+export const moverCountOf = (operations: readonly Operation[]): number =>
+  operations.filter(({ kind }) => !STILL_KINDS.includes(kind)).length;
+
+export const isAllOrNone = (operations: readonly Operation[]): boolean =>
+  operations.every(
+    ({ flags }, at) =>
+      (flags & OPERATION_FLAG_LINKED) !== 0 || (operations[at + 1]?.kind ?? LONG_KINDS.continuation) === LONG_KINDS.continuation,
+  );
+
+/** CL68: returns a function that gives the gas which a large margin account's orders need beyond their own in a busy block (X132). A node
  *  that does not answer gives 0. */
 export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId): (operations: readonly Operation[]) => Promise<number> {
   const known = new Map<number, { readonly untilMs: number; readonly work: Promise<number> }>();
@@ -70,22 +88,23 @@ export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId): (ope
 /** The operations, with a gas slot where too little gas is likely, or could not be mended by sending them again. */
 export async function withGas(
   request: GasRequest,
-  how: { readonly quote: FeeQuote | undefined; readonly isSealed: boolean; readonly isSentOnce: boolean; readonly orderGas?: number },
+  how: {
+    readonly quote: FeeQuote | undefined;
+    readonly isSealed: boolean;
+    readonly isSentOnce: boolean;
+    /** CL68: given for joined calls, also if it is 0. They depend on no estimate. */
+    readonly orderGas?: number | undefined;
+  },
 ): Promise<readonly Operation[]> {
   const { operations } = request;
-  const { quote, isSealed, isSentOnce, orderGas = 0 } = how;
+  const { quote, isSealed, isSentOnce, orderGas } = how;
   if (quote?.work === undefined || !canTakeGasSlot(operations, how)) return operations;
   const gas = gasOf(operations, quote);
-  const movers = operations.filter(({ kind }) => !STILL_KINDS.includes(kind)).length;
   // GW4: the last movement is charged afterwards.
-  const gasIfWatched = gasForWork(2 * quote.work.perMovement * (movers - 1));
-  const isAllOrNone = operations.every(
-    ({ flags }, at) =>
-      (flags & OPERATION_FLAG_LINKED) !== 0 || (operations[at + 1]?.kind ?? LONG_KINDS.continuation) === LONG_KINDS.continuation,
-  );
-  const canRepeat = isAllOrNone && !isSentOnce;
+  const gasIfWatched = gasForWork(2 * quote.work.perMovement * (moverCountOf(operations) - 1));
+  const canRepeat = isAllOrNone(operations) && !isSentOnce;
   let extra = 0;
-  if (isSealed) extra = Math.max(0, gasIfWatched - gas) + orderGas;
+  if (isSealed || orderGas !== undefined) extra = Math.max(0, gasIfWatched - gas) + (orderGas ?? 0);
   else if (gasIfWatched > gas || (!canRepeat && operations.some(({ kind }) => isLongKind(kind)))) {
     const estimate = await estimateGas(request);
     extra = estimate.ok ? extraGasOf(estimate.value) : Math.max(0, gasIfWatched - gas);

@@ -1,4 +1,4 @@
-/** CL63: decides which calls share a transaction, and when it is sent. It signs nothing, and knows nothing of what a call holds. */
+/** CL67: decides which calls share a transaction, and when it is sent. It signs nothing, and knows nothing of what a call holds. */
 
 import { atTurnEnd } from "./submissions.ts";
 

@@ -1,13 +1,17 @@
-/** CL25: what a sender must know before it signs: the final height, its account and the prices. A trading transaction takes them from
- *  earlier responses while those are recent, and counts its nonce. Any other transaction asks the node. */
+/** CL25, CL65: what a sender must know before it signs: the final height, its account and the prices. Most transactions take them from
+ *  earlier responses while those are recent, and count their nonces and what they spend. */
 
 import "./codecs.ts";
 
 import type { FeeQuote } from "../types/fees/routes.ts";
+import { GAS_KIND, PART_KIND } from "../types/fees/work.ts";
+import type { Genesis } from "../types/genesis.ts";
 import type { AccountId, Height } from "../types/ids.ts";
 import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import { LONG_KINDS } from "../types/modules/long_operation.ts";
 import { HEIGHT_MAX } from "../types/rpc/values.ts";
-import type { Operation } from "../types/transactions/transaction.ts";
+import { OPERATION_CODES } from "../types/transactions/result_codes.ts";
+import { OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
 import type { AccountStatus } from "./answers.ts";
 import type { FollowResult } from "./follow.ts";
 import { type Answer, malformed } from "./http.ts";
@@ -22,7 +26,7 @@ export interface Seen {
   readonly own: AccountStatus;
   /** Undefined on a chain with fixed fees. */
   readonly quote: FeeQuote | undefined;
-  /** True if `own` was read for an earlier transaction. */
+  /** True if `own` was read for an earlier transaction. Its balance then lacks what this sender may have spent since. */
   readonly isRemembered: boolean;
 }
 
@@ -31,8 +35,12 @@ export interface SenderState {
   read(asset: number): Promise<Answer<Seen>>;
   /** Asks only for what is too old. Calls that overlap share their requests. */
   recall(asset: number): Promise<Answer<Seen>>;
+  /** CL65: `recall`, but after a pause it asks for the account, since another program with the same key may have had its turn. */
+  recallIfBusy(asset: number): Promise<Answer<Seen>>;
   /** Reserves a nonce. Undefined if a remembered account no longer says which is free. `maySkip`: as by `skipNonces`. */
   takeNonce(seen: Seen, how: { readonly firstNonce: number; readonly maySkip: boolean }): number | undefined;
+  /** CL65: takes an amount from the remembered balance. Call the result when the transaction has ended, so that later reads include it. */
+  spend(amount: bigint): () => void;
   /** Call with the height of any block that a node has just reported as final. */
   noteHeight(height: Height): void;
   /** After anything but a transaction that has run, the next one asks the node. */
@@ -44,18 +52,52 @@ export interface SenderState {
 /** A transaction lives for 300 blocks, and the fastest chain makes 200 in a second. */
 const HEIGHT_MS = 1_000;
 const ACCOUNT_MS = 10_000;
+/** CL65: a sender has paused if no transaction was drafted or has ended for so long. */
+const PAUSE_MS = 1_000;
 /** An open offer that is too low is raised (FE17), and a sealed one looks ahead. Fixed prices and declared gas change only with a plan. */
 const QUOTE_MS = { dynamic: 1_000, fixed: 5_000 } as const;
 /** For this long after another program has used a nonce, every transaction asks the node. */
 const SHARED_MS = 600_000;
 
-const { place, quote, cancel, cancelAll, cancelAfter } = MARKET_OPERATION_KINDS;
+const { place, quote, deposit, cancel, cancelAll, cancelAfter } = MARKET_OPERATION_KINDS;
 const CANCEL_KINDS: readonly number[] = [cancel, cancelAll, cancelAfter];
 const TRADING_KINDS: readonly number[] = [place, quote, ...CANCEL_KINDS];
+const { openAccount, transfer, pend, reserve, post, void: voidKind } = OPERATION_KINDS;
+const DEBIT_KINDS: readonly number[] = [transfer, pend, reserve];
+const COUNTABLE_KINDS: readonly number[] = [
+  ...TRADING_KINDS,
+  ...DEBIT_KINDS,
+  openAccount,
+  post,
+  voidKind,
+  LONG_KINDS.head,
+  LONG_KINDS.continuation,
+  GAS_KIND,
+  PART_KIND,
+];
 
 /** Such a transaction takes nothing but its fee from the sender's account. */
 export const isTrading = (operations: readonly Operation[]): boolean => operations.every((each) => TRADING_KINDS.includes(each?.kind));
 export const isCancelling = (operations: readonly Operation[]): boolean => operations.every((each) => CANCEL_KINDS.includes(each?.kind));
+
+/** CL65: false if an operation may take an amount of the fee asset that its slot does not show. A module's own must declare `debits`. */
+export const isCountable = (operations: readonly Operation[]): boolean => operations.every((each) => COUNTABLE_KINDS.includes(each?.kind));
+
+/** CL65: the most that the kernel's operations take of the fee asset. A new sender's account has two deposits (L23). */
+export function debitOf(operations: readonly Operation[], { feeAsset, accountDeposit }: Genesis["parameters"]): bigint {
+  let debit = 0n;
+  for (const { kind, asset, amount } of operations) {
+    if (kind === openAccount) debit += 2n * accountDeposit;
+    else if (asset === feeAsset && DEBIT_KINDS.includes(kind) && typeof amount === "bigint" && amount > 0n) debit += amount;
+  }
+  return debit;
+}
+
+/** CL20: true if nothing is lost when two such transactions are one. An order is named by its id, and its deposits belong to it. */
+export function mayBeEqual(operations: readonly Operation[]): boolean {
+  const hasOrder = operations.some(({ kind }) => kind === place);
+  return isTrading(operations.filter(({ kind }) => kind !== GAS_KIND && !(hasOrder && kind === deposit)));
+}
 
 /** A response, and when it was asked for. */
 interface Kept<Value> {
@@ -77,7 +119,11 @@ const chainStates = new WeakMap<object, ChainState>();
 export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" | "submit">, account: AccountId): SenderState {
   const chain = chainStates.get(rpc) ?? { status: nothingKept(), quote: nothingKept() };
   chainStates.set(rpc, chain);
-  let own = nothingKept<AccountStatus>();
+  /** `endedBefore` is `ended` when the account was asked for. */
+  let own = nothingKept<{ readonly status: AccountStatus; readonly endedBefore: bigint }>();
+  /** CL65: the sums that all drafts may spend, and that those may have spent which have ended. */
+  let [drafted, ended] = [0n, 0n];
+  let activeMs = 0;
   /** The last nonce that this sender took, and the highest that is known to be used. */
   let [lastNonce, usedNonce] = [-1, -1];
   let sharedUntilMs = 0;
@@ -85,17 +131,23 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" |
   let ran = NONE_RAN;
   const lastRan = (): typeof ran => (performance.now() < ran.untilMs ? ran : NONE_RAN);
 
+  async function askAccount(asset: number): Promise<Answer<NonNullable<typeof own.value>>> {
+    const endedBefore = ended;
+    // The transaction would wait behind the empty block that a recent proof takes (CL32).
+    const answer = await rpc.account({ account, asset }, { nonces: 0, mayBeStale: true });
+    return answer.ok ? { ok: true, value: { status: answer.value, endedBefore } } : answer;
+  }
+
   async function look(asset: number, { mayRemember }: { readonly mayRemember: boolean }): Promise<Answer<Seen>> {
     const limit = (ageMsMax: number): number => (mayRemember ? ageMsMax : 0);
     // CS14: an account that is not open, or whose lease has lapsed, may have to be revived first.
-    const isSettled = own.value?.available !== undefined && own.value.lease !== "lapsed";
+    const isSettled = own.value?.status.available !== undefined && own.value.status.lease !== "lapsed";
     if (!isSettled) own.value = undefined;
     const before = own.value;
     takePushed(chain, linkOffers.get(rpc.submit)?.link?.prices);
     const [status, mine] = await Promise.all([
       get(chain.status, limit(HEIGHT_MS), () => rpc.status()),
-      // The transaction would wait behind the empty block that a recent proof takes (CL32).
-      get(own, limit(ACCOUNT_MS), () => rpc.account({ account, asset }, { nonces: 0, mayBeStale: true })),
+      get(own, limit(ACCOUNT_MS), () => askAccount(asset)),
     ]);
     if (!status.ok) return status;
     if (!mine.ok) return mine;
@@ -105,12 +157,19 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" |
     const quoteMs = chain.quote.value?.isFixed === true ? QUOTE_MS.fixed : limit(QUOTE_MS.dynamic);
     const prices = hasDynamicFees === true ? await get(chain.quote, quoteMs, () => rpc.fees()) : undefined;
     if (prices?.ok === false) return prices;
-    return { ok: true, value: { finalHeight, own: mine.value, quote: prices?.value, isRemembered: mine.value === before } };
+    const { status: shown, endedBefore } = mine.value;
+    const isRemembered = mine.value === before;
+    const left = isRemembered ? { ...shown, available: (shown.available ?? 0n) - (drafted - endedBefore) } : shown;
+    return { ok: true, value: { finalHeight, own: left, quote: prices?.value, isRemembered } };
   }
 
   const state: SenderState = {
     read: (asset) => look(asset, { mayRemember: false }),
     recall: (asset) => look(asset, { mayRemember: performance.now() >= sharedUntilMs }),
+    recallIfBusy(asset) {
+      if (performance.now() - activeMs >= PAUSE_MS) own.value = undefined;
+      return state.recall(asset);
+    },
     takeNonce({ own: { nonces }, isRemembered }, { firstNonce, maySkip }) {
       const shown = nonces ?? { base: firstNonce, used: [] };
       const base = lastRan().nonce + 1;
@@ -122,6 +181,16 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" |
       const nonce = maySkip && next !== undefined ? skipNonces(account, next) : next;
       lastNonce = nonce ?? lastNonce;
       return nonce;
+    },
+    spend(amount) {
+      let open = amount;
+      drafted += amount;
+      activeMs = performance.now();
+      return () => {
+        activeMs = performance.now();
+        ended += open;
+        open = 0n;
+      };
     },
     noteHeight(finalHeight) {
       const { status } = chain;
@@ -136,6 +205,8 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" |
         ran = NONE_RAN;
         return state.forget();
       }
+      // A module or another program may have spent the balance.
+      if (result.status.operationCodes.includes(OPERATION_CODES.insufficientFunds)) own = nothingKept();
       const height = result.status.height > HEIGHT_MAX ? 0 : result.status.height;
       ran = { nonce: Math.max(lastRan().nonce, nonce), height, untilMs: performance.now() + ACCOUNT_MS };
       usedNonce = Math.max(usedNonce, nonce);

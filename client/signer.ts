@@ -7,7 +7,7 @@ import { assert } from "../types/assert.ts";
 import type { AccountId } from "../types/ids.ts";
 import { sealedEnvelopeCodec } from "../types/sealing/envelope.ts";
 import { signedTransactionCodec } from "../types/transactions/transaction.ts";
-import type { Account } from "./keys.ts";
+import { type Account, withRandomSignatures } from "./keys.ts";
 import type { PrepareResult } from "./open.ts";
 import { laterFormOf } from "./runtime_ed25519.ts";
 
@@ -67,4 +67,10 @@ function withSignature(bytes: Uint8Array, signature: Uint8Array): Uint8Array {
   const open = signedTransactionCodec.decode(bytes);
   assert(open.ok, "a transaction that we built is open or sealed");
   return signedTransactionCodec.encode({ ...open.value, signature });
+}
+
+/** CL20: makes equal open transactions differ, by their signatures if the SDK holds the key, and otherwise by their offers. */
+export function distinctly(account: Signer & Pick<Account, "id">): { readonly account: typeof account; readonly isSpread: boolean } {
+  const random = withRandomSignatures(account);
+  return { account: random ?? account, isSpread: random === undefined };
 }

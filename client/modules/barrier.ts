@@ -87,7 +87,7 @@ export function withOwnNode({ ownNode, signer, options }: Session, byTransaction
  *  the chain can seal, since a node of release 0.7.0 proves an open one only with an idle chain's heartbeat (CL32). */
 async function sendEmpty({ send, deadlineMs }: BarrierOptions, signal: AbortSignal): Promise<BarrierResult> {
   for (const endMs = performance.now() + deadlineMs; ; await pause(RETRY_MS, signal)) {
-    const result = await send([emptyOperation()], { prove: true, signal });
+    const result = await send([emptyOperation()], { prove: true, join: false, signal });
     if (result.type === "executed") return { ok: true, height: result.height };
     if (result.type === "notSent") return result;
     if (signal.aborted || performance.now() >= endMs)

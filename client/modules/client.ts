@@ -25,8 +25,16 @@ import type {
   ResumeOptions,
   TransactionOptions,
 } from "./interface.ts";
-import { withJoinedOrders } from "./joined.ts";
-import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet, type Payment, pay } from "./payments.ts";
+import {
+  type Balance,
+  type BalanceOptions,
+  balance,
+  createPayeeMemory,
+  type FaucetOptions,
+  faucet,
+  type Payment,
+  pay,
+} from "./payments.ts";
 import { chainOf, createEventMethod, createQueryMethod, createRead, createTableClient, type NodeRequest, readRpc } from "./reads.ts";
 import { createTransactions, type Transactions } from "./send.ts";
 import { type ClientOptions, createSession, type OwnNode, type Session } from "./session.ts";
@@ -100,10 +108,10 @@ export function createClientWith(
   // A proof needs a later block, which a transaction brings sooner than an idle chain's heartbeat (CL76).
   const beforeProof: Barrier = (signal) => (session.signer === undefined ? barrier : byTransaction)(signal);
   const session: Session = { ...createSession(options, beforeProof), ownNode };
-  const transactions = withJoinedOrders(createTransactions(session), session);
+  const transactions = createTransactions(session);
   const byTransaction = createBarrier({ send: transactions.send, deadlineMs: session.options.deadlineMs });
   const barrier = withOwnNode(session, byTransaction);
-  const context = { session, transactions, resolveAsset: createAssetResolver(session) };
+  const context = { session, transactions, resolveAsset: createAssetResolver(session), paidUntilMs: createPayeeMemory() };
   const explained = { subject: "The transaction", resume: transactions.resume };
   const methods = adapt({
     account: session.signer?.id,

@@ -7,7 +7,7 @@ import type { InferShape } from "../../types/schema/index.ts";
 import type { ExecutedStatus } from "../answers.ts";
 import type { Exposure } from "../exposure.ts";
 import type { FeeOptions } from "../fees.ts";
-import type { Part } from "../links/joining.ts";
+import type { Part } from "../joining.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { WantedOrder } from "../rpc.ts";
 import type { Failure } from "./failures.ts";
@@ -29,6 +29,9 @@ export interface OperationOptions extends WaitOptions, FeeOptions {
   /** The number of blocks after which the transaction can no longer be ordered. From 1 to 1,024; default: 300, and at random
    *  up to 555 if it is not sealed. */
   readonly expiresAfter?: number | undefined;
+  /** False gives the call a transaction, and so a hash, of its own. Default: it shares one with the client's other calls that wait, unless
+   *  it has an option about its own transaction. An object, even `{}`, lets it share also with `onSigned`, or if the client does not join. */
+  readonly join?: false | JoinOptions | undefined;
   /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. For an unencrypted
    *  transaction it is called again, with the same nonce, if no node took it because its offer was too low, and with a new nonce after it
    *  has failed for too little gas. With `join`, store `part` too; it is then also called again, with the same
@@ -42,7 +45,7 @@ export interface ResumeOptions extends WaitOptions {
 }
 
 export interface JoinOptions {
-  /** Calls that are made in one turn of the event loop with the same object always share a ciphertext, such as an order and its stop. */
+  /** Calls that are made in one turn of the event loop with the same object always share a transaction, such as an order and its stop. */
   readonly group?: object | undefined;
   /** Is called just before the first `onSigned` of any call in the transaction. If it throws or rejects, the others are signed without this
    *  call, also those of its `group`. */
@@ -54,9 +57,6 @@ export interface TransactionOptions extends OperationOptions {
   readonly atomic?: boolean | undefined;
   /** Signs with this nonce and not the next free one. Of all transactions with one sender and nonce, at most one is ever executed. */
   readonly nonce?: number | undefined;
-  /** Lets an encrypted order or trigger share a ciphertext with the key's others that are due, also with `onSigned` or `signal`, and
-   *  without `joinOrders`. `{}` is enough. The call still gets its own result. */
-  readonly join?: JoinOptions | undefined;
   /** For extensions: the slots that an encrypted order would need more if it had a deposit. With it, even 0, the deposit does not show in
    *  the envelope or in any request (CL47). Cold money is then revived only for `debits`. */
   readonly spareSlots?: number | undefined;
@@ -96,6 +96,8 @@ export interface Receipt {
   readonly height: Height;
   /** With the sender and an operation's index, it identifies a pending transfer. */
   readonly nonce: number;
+  /** If other calls share the transaction: this call's slots in it. `results` and the codes of `status` are of these alone. */
+  readonly part?: Part;
   /** "ok" or the name of the error, for each operation that was given. Empty if none ran. */
   readonly results: readonly string[];
   /** What the validators certified. result: the block and the result codes. inclusion: only the block, because the chain does not commit

@@ -1,171 +1,109 @@
-/** OL14, OL16: `joinOrders` and `join` of `createClient`. Each caller gets its own operations' result, also when it resumes or proves the
- *  transaction. */
+/** CL66: decides for each call of `createClient` whether it may share a transaction, and takes it through the joiner if so. */
 
-import type { Operation } from "../../types/transactions/transaction.ts";
-import { canJoin, createJoiner, type Part, statusOfPart } from "../links/joining.ts";
-import { canShareCiphertext, createSealedJoiner, hasOrder } from "../links/sealed_joining.ts";
+import { GAS_DEFAULT } from "../../types/fees/work.ts";
+import { canShare, createCallJoiner, hasModules, hasOrder, isJoining, joinedSizeOf, type Part, type Shareable } from "../joining.ts";
 import type { PreparedTransaction } from "../open.ts";
-import { isUnsigned } from "../operations.ts";
-import { fail } from "./failures.ts";
-import type { OperationResult, ResumeOptions, TransactionOptions } from "./interface.ts";
-import { withProve } from "./later_proof.ts";
-import { executedResult, type Naming } from "./results.ts";
-import type { Transactions } from "./send.ts";
+import type { OperationResult, TransactionOptions } from "./interface.ts";
+import { createLimiter } from "./limiter.ts";
 import type { Session } from "./session.ts";
-import { ABORTED, type Member, sendShared } from "./shared_ciphertext.ts";
-import { type EncodedOperations, encodeOperations } from "./transactions.ts";
+import { ABORTED, type Member, type SendSingle, sendShared } from "./shared_transaction.ts";
+import type { Shares } from "./shares.ts";
+import type { EncodedOperations } from "./transactions.ts";
 import { callOf } from "./turns.ts";
 
-interface Share extends Naming {
-  readonly part: Part;
-  readonly whole: PreparedTransaction | Uint8Array;
+interface Joining {
+  readonly session: Session;
+  /** `chainHasParts`: as of the last draft, and true before the first. */
+  readonly single: { readonly send: SendSingle; chainHasParts(): boolean };
+  readonly shares: Shares;
 }
+
+type Join = (member: Member) => Promise<OperationResult>;
 
 /** Any other option is about a transaction of the caller's own. */
-const SHARED_OPTIONS = ["sealed", "prove", "codes", "order", "onFollowed", "onReported"];
-const SEALED_OPTIONS = [...SHARED_OPTIONS, "atomic", "spareSlots"];
-const JOIN_OPTIONS = [...SEALED_OPTIONS, "join", "onSigned", "signal"];
+const SHARED_OPTIONS = ["sealed", "prove", "atomic", "signal", "join", "spareSlots", "codes", "order", "onFollowed", "onReported"];
+const ASKED_OPTIONS = [...SHARED_OPTIONS, "onSigned"];
+/** CL68: so many full transactions of modules' operations take a fifth of the work that a block has for its sealed lane. */
+const HEAVY_UNDER_WAY_MAX = 8;
 
-const hasOnly = (options: TransactionOptions, names: readonly string[]): boolean =>
-  Object.entries(options).every(([name, value]) => value === undefined || names.includes(name));
+export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations, options: TransactionOptions) => Promise<OperationResult> {
+  const { session, single } = joining;
+  const inHeavyTurn = createLimiter(HEAVY_UNDER_WAY_MAX);
 
-export function withJoinedOrders(transactions: Transactions, session: Session): Transactions {
-  const { joinOrders } = session.options;
-  const shares = createShares(transactions);
-  const [sendOpen, sendSealed] = [createOpenSender(transactions, shares), createSealedSender(transactions, shares, session)];
-  return {
-    ...transactions,
-    resume: shares.resume,
-    async send(operations, options = {}) {
-      const isOpen = options.sealed === false;
-      const encoded = isOpen ? undefined : shareableOf(operations, options, { joinOrders });
-      const isJoinedOpen =
-        isOpen && joinOrders === true && operations?.length === 1 && hasOnly(options, SHARED_OPTIONS) && canJoin(operations as Operation[]);
-      const othersReady = callOf(options)?.ready();
-      if ((isJoinedOpen || encoded !== undefined) && othersReady !== undefined) await othersReady;
-      if (encoded !== undefined) return sendSealed(encoded, options);
-      return isJoinedOpen ? sendOpen(operations as readonly Operation[], options) : transactions.send(operations, options);
+  function sendMembers(members: readonly Member[], { canPart }: { readonly canPart: boolean }): Promise<OperationResult> {
+    const [only] = members;
+    if (only !== undefined && members.length === 1 && only.hasLeft !== true) {
+      only.isAlone = true;
+      return single.send(only.encoded, only.options);
+    }
+    const slots = members.flatMap(({ encoded }) => encoded.slots);
+    // A call that has not asked for it never shares an allowance with a module's operation. The draft is then refused, and they part.
+    const isSafeOnlyApart = members.some(({ encoded, options }) => hasModules(encoded.slots) && !options.join);
+    const withParts = canPart && hasModules(slots) && (single.chainHasParts() || isSafeOnlyApart);
+    const send = () => sendShared(single.send, members, { canPart, withParts });
+    // CL25: an order waits only in the queue that knows its age.
+    return withParts && !hasOrder(slots) ? inHeavyTurn(send) : send();
+  }
+
+  function mayJoin(call: Shareable, { parts }: EncodedOperations, options: TransactionOptions): boolean {
+    const isAsked = Boolean(options.join);
+    if (options.join === false || !(isAsked || isJoining(session.options))) return false;
+    const names = isAsked ? ASKED_OPTIONS : SHARED_OPTIONS;
+    if (Object.entries(options).some(([name, value]) => value !== undefined && !names.includes(name))) return false;
+    if (parts.some(({ api, name = "" }) => api?.costs?.alone?.includes(name))) return false;
+    if (!canShare(call, { isSealed: options.sealed !== false, isAsked })) return false;
+    if (!hasModules(call.slots)) return true;
+    // Only a declaration says which operations must be alone.
+    const isDeclared = parts.every(({ api, first }) => api !== undefined || !hasModules(call.slots.slice(first, first + 1)));
+    return isAsked || (isDeclared && single.chainHasParts());
+  }
+
+  const joiners = { open: createCallJoiner(sendMembers), sealed: createCallJoiner(sendMembers) };
+  return async (encoded, options) => {
+    const declaredGas = encoded.parts.reduce((sum, { api, gas = GAS_DEFAULT }) => sum + (api === undefined ? 0 : gas), 0);
+    const call = { slots: encoded.slots, spareSlots: options.spareSlots, declaredGas };
+    const othersReady = callOf(options)?.ready();
+    if (!mayJoin(call, encoded, options)) return single.send(encoded, options);
+    if (othersReady !== undefined) await othersReady;
+    const join = options.sealed === false ? joiners.open : joiners.sealed;
+    return takePart(joining, join, { encoded, options, size: joinedSizeOf(call) });
+  };
+}
+
+async function takePart({ session, shares }: Joining, join: Join, call: Pick<Member, "encoded" | "options" | "size">) {
+  const { encoded, options } = call;
+  const { signal, codes } = options;
+  if (signal?.aborted === true) return ABORTED;
+  const early = Promise.withResolvers<OperationResult>();
+  const ownTransaction = (whole: PreparedTransaction) =>
+    shares.transactionOf(whole, { part: member.part as Part, parts: encoded.parts, codes });
+  function ownResult(result: OperationResult): OperationResult {
+    if (member.isAlone === true || member.whole === undefined) return result;
+    const transaction = ownTransaction(member.whole);
+    options.onFollowed?.(transaction);
+    return shares.ownResult(result, transaction);
+  }
+  const member: Member = {
+    ...call,
+    early,
+    group: (options.join || undefined)?.group,
+    isPrompt: options.sealed === false && hasOrder(encoded.slots),
+    onReported(result) {
+      if (options.prove !== false) return options.onReported?.(ownResult(result));
+      // CL15: the caller's next read must include it.
+      if (result.type === "executed") session.seen.noteWritten({ height: result.height, isProven: false });
+      early.resolve(ownResult(result));
     },
   };
-}
-
-/** Undefined if the call gets a ciphertext of its own. */
-function shareableOf(
-  operations: Parameters<Transactions["send"]>[0],
-  options: TransactionOptions,
-  { joinOrders }: { readonly joinOrders: boolean | undefined },
-): EncodedOperations | undefined {
-  const isAsked = options.join !== undefined;
-  if (!isUnsigned(options.spareSlots ?? 0, 8)) return undefined;
-  if (isAsked ? !hasOnly(options, JOIN_OPTIONS) : joinOrders !== true || !hasOnly(options, SEALED_OPTIONS)) return undefined;
-  const encoded = encodeOperations(operations, { isAtomic: options.atomic ?? true });
-  return encoded.ok && canShareCiphertext(encoded.slots) && (isAsked || hasOrder(encoded.slots)) ? encoded : undefined;
-}
-
-type Shares = ReturnType<typeof createShares>;
-
-function createShares(transactions: Transactions) {
-  /** Each caller gets a transaction object of its own, by which `resume` finds its part. */
-  const shares = new WeakMap<object, Share>();
-
-  function transactionOf(whole: PreparedTransaction, share: Omit<Share, "whole">): PreparedTransaction {
-    const transaction = { ...whole, part: share.part };
-    shares.set(transaction, { ...share, whole });
-    return transaction;
+  function leave(): void {
+    if (member.isAlone === true) return;
+    member.hasLeft = true;
+    early.resolve(member.whole === undefined ? ABORTED : shares.resume(ownTransaction(member.whole), { signal }));
   }
-
-  /** `given` is a caller's own transaction. */
-  function ownResult(result: OperationResult, given: PreparedTransaction): OperationResult {
-    const share = shares.get(given) as Share;
-    if (result.type !== "executed") return result.type === "unfinished" ? { ...result, transaction: given } : result;
-    const { operationCodes } = result.status;
-    if (operationCodes.length > 0 && share.part.first + share.part.count > operationCodes.length) return BAD_PART;
-    const outcome = { ok: true, status: statusOfPart(result.status, share.part), proven: result.proven } as const;
-    return withProve(executedResult({ ...result, bytes: given.bytes }, outcome, share), { transaction: given, resume });
+  signal?.addEventListener("abort", leave, { once: true });
+  try {
+    return await Promise.race([early.promise, join(member).then((result) => (member.hasLeft ? early.promise : ownResult(result)))]);
+  } finally {
+    signal?.removeEventListener("abort", leave);
   }
-
-  const resume: Transactions["resume"] = async (given, { part = (given as ResumeOptions | undefined)?.part, ...options } = {}) => {
-    const share = shares.get(given);
-    if (share !== undefined) return ownResult(await transactions.resume(share.whole, options), given as PreparedTransaction);
-    if (part !== undefined && !isPart(part)) return BAD_PART;
-    const result = await transactions.resume(given, options);
-    if (part === undefined || result.type === "notSent") return result;
-    const bytes = given instanceof Uint8Array ? given : given.bytes;
-    return ownResult(result, transactionOf(result.type === "executed" ? { hash: result.hash, bytes } : result.transaction, { part }));
-  };
-
-  return { transactionOf, ownResult, resume };
-}
-
-const BAD_PART = { ...fail("badInput", "`part` must be the one that `onSigned` got with these bytes."), type: "notSent" } as const;
-
-const isPart = (part: Part): boolean => Number.isInteger(part?.first) && Number.isInteger(part.count) && part.first >= 0 && part.count > 0;
-
-function createOpenSender(transactions: Transactions, shares: Shares) {
-  const joinerFor = (prove: boolean) =>
-    createJoiner(async (operations) => {
-      let whole: PreparedTransaction | undefined;
-      const onFollowed = (transaction: PreparedTransaction): void => {
-        whole = transaction;
-      };
-      const result = await transactions.send(operations, { sealed: false, atomic: false, prove, onFollowed });
-      return { type: result.type, reason: result.ok ? undefined : result.reason, result, whole };
-    });
-  const joiners = { proven: joinerFor(true), unproven: joinerFor(false) };
-
-  return async (operations: readonly Operation[], options: TransactionOptions): Promise<OperationResult> => {
-    const joined = await joiners[options.prove === false ? "unproven" : "proven"](operations);
-    if (joined?.result.type === "notSent") return joined.result.result;
-    if (joined?.result.whole === undefined) return transactions.send(operations, options);
-    const transaction = shares.transactionOf(joined.result.whole, { part: joined.part, codes: options.codes });
-    options.onFollowed?.(transaction);
-    return shares.ownResult(joined.result.result, transaction);
-  };
-}
-
-function createSealedSender(transactions: Transactions, shares: Shares, { seen }: Session) {
-  const join = createSealedJoiner<Member, OperationResult>((members, how) => {
-    const [only] = members;
-    if (only === undefined || members.length > 1 || only.hasLeft === true) return sendShared(transactions, members, how);
-    only.isAlone = true;
-    return transactions.sendEncoded(only.encoded, only.options);
-  });
-
-  return async (encoded: EncodedOperations, options: TransactionOptions): Promise<OperationResult> => {
-    const { signal, codes, spareSlots = 0 } = options;
-    if (signal?.aborted === true) return ABORTED;
-    const early = Promise.withResolvers<OperationResult>();
-    const ownTransaction = (whole: PreparedTransaction) =>
-      shares.transactionOf(whole, { part: member.part as Part, parts: encoded.parts, codes });
-    function ownResult(result: OperationResult): OperationResult {
-      if (member.isAlone === true || member.whole === undefined) return result;
-      const transaction = ownTransaction(member.whole);
-      options.onFollowed?.(transaction);
-      return shares.ownResult(result, transaction);
-    }
-    const member: Member = {
-      encoded,
-      options,
-      early,
-      slotCount: encoded.slots.length + spareSlots,
-      group: options.join?.group,
-      onReported(result) {
-        if (options.prove !== false) return options.onReported?.(ownResult(result));
-        // CL15: the caller's next read must include it.
-        if (result.type === "executed") seen.noteWritten({ height: result.height, isProven: false });
-        early.resolve(ownResult(result));
-      },
-    };
-    function leave(): void {
-      if (member.isAlone === true) return;
-      member.hasLeft = true;
-      early.resolve(member.whole === undefined ? ABORTED : shares.resume(ownTransaction(member.whole), { signal }));
-    }
-    signal?.addEventListener("abort", leave, { once: true });
-    try {
-      return await Promise.race([early.promise, join(member).then((result) => (member.hasLeft ? early.promise : ownResult(result)))]);
-    } finally {
-      signal?.removeEventListener("abort", leave);
-    }
-  };
 }

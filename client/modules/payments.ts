@@ -1,5 +1,6 @@
 /** Payments, balances and the faucet, with decimal amounts and symbols. */
 
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { isUnavailable } from "../http.ts";
@@ -78,13 +79,23 @@ const PAYMENT_KEYS = [
   "expiresAfter",
   "fee",
   "feeCap",
+  "join",
   "onSigned",
   "signal",
 ] satisfies (keyof Payment)[];
 const UNITS_END = 2n ** 128n;
+/** CL65: a payee that was paid counts as open for so long. If it has been closed since, the payment fails and moves nothing. */
+const PAYEE_MS = 10_000;
+const PAYEES_MAX = 4_096;
 
-export async function pay(context: PaymentContext, payment: Payment): Promise<Receipt> {
-  const { session, transactions } = context;
+/** By payee and asset. */
+export const createPayeeMemory = () => createBoundedMap<string, number>(PAYEES_MAX);
+
+export async function pay(
+  context: PaymentContext & { readonly paidUntilMs: ReturnType<typeof createPayeeMemory> },
+  payment: Payment,
+): Promise<Receipt> {
+  const { session, transactions, paidUntilMs } = context;
   // A misspelt `asset` would otherwise mean the fee asset.
   checkKeys(payment, PAYMENT_KEYS, 'pay({ to, amount: "12.50", asset: "USD" })');
   const { to: payee, amount, asset: name, open = false, reference, ...options } = payment;
@@ -101,11 +112,13 @@ export async function pay(context: PaymentContext, payment: Payment): Promise<Re
   const lookUp = () => readRpc(session, (rpc) => rpc.account({ account: to, asset }, { nonces: 0, signal }), { signal });
   // CL52: a request would show the payee of an encrypted payment, so such a payment carries the opening unasked.
   const mayLook = async () => options.sealed === false || (await chainOf(session)).genesis.parameters.sealingSuite === SEALING_SUITES.none;
-  const isNeeded = async () => !(await mayLook()) || (await lookUp()).available === undefined;
+  const wasPaid = performance.now() < (paidUntilMs.peek(`${to} ${asset}`) ?? 0);
+  const isNeeded = async () => !(await mayLook()) || (!wasPaid && (await lookUp()).available === undefined);
   const isOpening = open && (await beforeSending(isNeeded()));
   const operations = [...(isOpening ? [openAccount({ account: to, asset })] : []), transfer({ to, asset, amount: units, reference })];
   // Not linked, so that the transfer also succeeds if somebody else opens the account first.
   const result = await transactions.send(operations, { ...options, atomic: false });
+  if (open) paidUntilMs.set(`${to} ${asset}`, result.ok ? performance.now() + PAYEE_MS : 0);
   const explained = !result.ok && result.type === "executed" ? Object.assign(result, { advice: adviceOn(result, open) }) : result;
   return receiptOrThrow(explained, { subject: `The payment of ${text} to ${to.slice(0, 8)}…`, resume: transactions.resume });
 }

@@ -11,18 +11,10 @@ import type { PreparedTransaction } from "../open.ts";
 import { isUnsigned } from "../operations.ts";
 import { createWake, type SendAsIs, UNSHOWN_ADVICE, type Wake, withRevivalAdvice } from "../rent/waking.ts";
 import { createSendQueue } from "../send_queue.ts";
-import {
-  createSender,
-  type Draft,
-  type DraftOptions,
-  EXPIRES_AFTER,
-  type Followed,
-  type Following,
-  followSigned,
-  type Sender,
-} from "../sender.ts";
+import { createSender, type Draft, EXPIRES_AFTER, type Followed, type Following, followSigned, type Sender } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, ResumeOptions, TransactionOptions, WaitOptions } from "./interface.ts";
+import { createJoinedCalls } from "./joined.ts";
 import { withProve } from "./later_proof.ts";
 import { createLimiter } from "./limiter.ts";
 import { sendWithGas } from "./more_gas.ts";
@@ -31,18 +23,16 @@ import { askCurrent } from "./progress.ts";
 import { createRelay, EXPIRES_AFTER_MAX, relayOverLink } from "./relay.ts";
 import { executedResult, type Naming, type Outcome, proveReported, whyUnfinished, withWarning } from "./results.ts";
 import type { Session } from "./session.ts";
+import type { SendingOptions } from "./shared_transaction.ts";
+import { createShares } from "./shares.ts";
 import { type EncodedOperations, encodeOperations } from "./transactions.ts";
 
 export interface Transactions {
   send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<OperationResult>;
-  /** `send` for operations that are encoded already. With more gas than `gasMax` they are not sent, as `tooManyOperations`. */
-  sendEncoded(encoded: EncodedOperations, options: SendingOptions): Promise<OperationResult>;
   readonly sendAsIs: SendAsIs;
   /** CL17: submits bytes that may have been submitted before, and waits for their result. */
   resume(transaction: PreparedTransaction | Uint8Array, options?: ResumeOptions): Promise<OperationResult>;
 }
-
-export type SendingOptions = TransactionOptions & Pick<DraftOptions, "gasMax" | "withdrawn">;
 
 /** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
 const IN_FLIGHT_MAX = 64;
@@ -61,6 +51,38 @@ interface Sent extends Naming, WaitOptions, Pick<Offers, "earlier">, Pick<Transa
 const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const;
 
 export function createTransactions(session: Session): Transactions {
+  const single = createSingleSender(session);
+  const shares = createShares(single.resume);
+  const sendJoined = createJoinedCalls({ session, single, shares });
+
+  /** GW12, GW18: each call decides by its own result whether it is sent again. */
+  function sendCall({ slots, ...rest }: EncodedOperations, given: TransactionOptions): Promise<OperationResult> {
+    let last: PreparedTransaction | undefined;
+    const onFollowed = (transaction: PreparedTransaction): void => {
+      last = transaction;
+      given.onFollowed?.(transaction);
+    };
+    const options = { ...given, onFollowed };
+    const send = (own: readonly Operation[]) => sendJoined({ ...rest, slots: own }, options);
+    const how = { parts: rest.parts, codes: given.codes, signal: given.signal };
+    const wasSealed = (): boolean => last === undefined || isEnvelope(last);
+    const prove = () => shares.resultOf(last as PreparedTransaction, (whole) => awaitResult(session, whole, how));
+    return sendWithGas({ session, slots, options, send, wasSealed, prove });
+  }
+
+  return {
+    sendAsIs: single.sendAsIs,
+    resume: shares.resume,
+    async send(operations, options = {}) {
+      const { urgent = false, atomic = !urgent } = options;
+      const encoded = findOptionsError(session, options) ?? encodeOperations(operations, { isAtomic: atomic });
+      return encoded.ok ? sendCall(encoded, options) : notSent(encoded);
+    },
+  };
+}
+
+/** Sends what it is given as one transaction. */
+function createSingleSender(session: Session) {
   const senders = new Map<Node, Sender>();
   /** So that a transaction that is resumed is explained and proven as it was asked for. */
   const sentWith = new WeakMap<object, Sent>();
@@ -70,6 +92,7 @@ export function createTransactions(session: Session): Transactions {
     tooOld: () => notSent(fail("waitedTooLong")),
   });
   const inPriorityTurn = createLimiter(PRIORITY_IN_FLIGHT_MAX);
+  let chainHasParts = true;
 
   const sendAsIs: SendAsIs = async (operations, options) => {
     const encoded = encodeOperations(operations, { isAtomic: false });
@@ -81,10 +104,12 @@ export function createTransactions(session: Session): Transactions {
     const { prove, codes, signal } = options;
     if (!drafted.ok) return notSent(drafted);
     const { draft } = drafted;
+    chainHasParts = draft.chainHasParts;
     const signed = await sign(draft, options);
     if (!signed.ok) return notSent(signed);
     const how = { parts: encoded.parts, codes, prove };
     sentWith.set(signed.transaction, how);
+    const versions = [signed.transaction];
     const [preferred] = session.nodes.inOrder();
     const followed = await followSigned(signed.transaction, {
       ...overNodes(session, options),
@@ -92,8 +117,11 @@ export function createTransactions(session: Session): Transactions {
       isStored: options.onSigned !== undefined,
       async sign() {
         const next = await sign(draft, options);
-        if (next.ok) sentWith.set(next.transaction, how);
-        return next.ok ? next.transaction : undefined;
+        if (!next.ok) return undefined;
+        // CL69: a call that leaves resumes this version, and an earlier one may have run.
+        sentWith.set(next.transaction, { ...how, earlier: [...versions] });
+        versions.push(next.transaction);
+        return next.transaction;
       },
       forgetKey() {
         for (const sender of senders.values()) sender.forgetKey();
@@ -111,56 +139,35 @@ export function createTransactions(session: Session): Transactions {
     return followed.isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
   }
 
-  function sendNow({ slots, ...rest }: EncodedOperations, given: TransactionOptions): Promise<OperationResult> {
-    let last: PreparedTransaction | undefined;
-    const onFollowed = (transaction: PreparedTransaction): void => {
-      last = transaction;
-      given.onFollowed?.(transaction);
-    };
-    const options = { ...given, onFollowed };
-    async function send(own: readonly Operation[]): Promise<OperationResult> {
-      const encoded = { ...rest, slots: own };
-      return submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
-    }
-    const how = { parts: rest.parts, codes: given.codes, signal: given.signal };
-    const wasSealed = (): boolean => last === undefined || isEnvelope(last);
-    return sendWithGas({ session, slots, options, send, wasSealed, prove: () => awaitResult(session, last as PreparedTransaction, how) });
+  function send(encoded: EncodedOperations, options: SendingOptions): Promise<OperationResult> {
+    const sendNow = async () => submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
+    return options.urgent === true ? inPriorityTurn(sendNow) : inTurn(encoded.slots, sendNow);
   }
 
-  function sendEncoded(encoded: EncodedOperations, options: SendingOptions): Promise<OperationResult> {
-    const send = () => sendNow(encoded, options);
-    return options.urgent === true ? inPriorityTurn(send) : inTurn(encoded.slots, send);
-  }
-
-  return {
-    sendAsIs,
-    sendEncoded,
-    async send(operations, options = {}) {
-      const { urgent = false, atomic = !urgent } = options;
-      const encoded = findOptionsError(session, options) ?? encodeOperations(operations, { isAtomic: atomic });
-      return encoded.ok ? sendEncoded(encoded, options) : notSent(encoded);
-    },
-    async resume(given, options) {
-      const bytes = given instanceof Uint8Array ? given : given?.bytes;
-      if (!(bytes instanceof Uint8Array) || envelopeOf(bytes) === undefined)
-        return notSent(fail("badInput", "Give the `transaction` of an error, or the bytes that `onSigned` got."));
-      const transaction = { hash: hashTransaction(bytes), bytes };
-      const how = sentWith.get(given) ?? {};
-      sentWith.set(transaction, how);
-      return awaitResult(session, transaction, { ...how, ...options, send: sendAsIs });
-    },
+  const resume: Transactions["resume"] = async (given, options) => {
+    const bytes = given instanceof Uint8Array ? given : given?.bytes;
+    if (!(bytes instanceof Uint8Array) || envelopeOf(bytes) === undefined)
+      return notSent(fail("badInput", "Give the `transaction` of an error, or the bytes that `onSigned` got."));
+    const transaction = { hash: hashTransaction(bytes), bytes };
+    const how = sentWith.get(given) ?? {};
+    sentWith.set(transaction, how);
+    return awaitResult(session, transaction, { ...how, ...options, send: sendAsIs });
   };
+
+  return { send, sendAsIs, resume, chainHasParts: () => chainHasParts };
 }
 
 function findOptionsError(
   { signer }: Session,
-  { expiresAfter = EXPIRES_AFTER, nonce, spareSlots = 0 }: TransactionOptions,
+  { expiresAfter = EXPIRES_AFTER, nonce, join = false, spareSlots = 0 }: TransactionOptions,
 ): Failure | undefined {
   if (signer === undefined) return fail("noAccount");
   if (!Number.isInteger(expiresAfter) || expiresAfter < 1 || expiresAfter > EXPIRES_AFTER_MAX)
     return fail("badInput", `\`expiresAfter\` must be a number of blocks from 1 to ${EXPIRES_AFTER_MAX}.`);
   if (nonce !== undefined && !(Number.isSafeInteger(nonce) && nonce >= 0))
     return fail("badInput", "`nonce` must be a whole number from 0 to 2^53 - 1.");
+  if (join !== false && (typeof join !== "object" || join === null))
+    return fail("badInput", "`join` of a call must be false, or an object such as {}.");
   return isUnsigned(spareSlots, 8) ? undefined : fail("badInput", "`spareSlots` must be a whole number from 0 to 255.");
 }
 
@@ -224,7 +231,8 @@ async function draftAt(
     nonce: options.nonce,
     isRepeated: true,
     spareSlots: options.spareSlots,
-    gasMax: options.gasMax,
+    canPart: options.canPart,
+    debits: options.debits,
     withdrawn: options.withdrawn,
   });
   if ("type" in draft) return withAdvice(draft);
@@ -259,10 +267,10 @@ async function sign(
   }
   if (transaction === undefined) return unanswered({ type: "aborted" });
   if ("type" in transaction) return withAdvice(transaction);
-  const checking: unknown = join?.check?.();
+  const checking: unknown = (join || undefined)?.check?.();
   if (checking) await checking;
   await onSigned?.(transaction);
-  // OL16: this version holds a call that has left, so no node gets it.
+  // CL69: this version holds a call that has left, so no node gets it.
   return withdrawn?.size === withdrawnBefore ? { ok: true, transaction } : sign(draft, options);
 }
 

@@ -2,6 +2,7 @@
 
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fetch } from "../http.ts";
+import type { JoinSwitch } from "../joining.ts";
 import { accountOfRecoveryKey, parseId, parseRecoveryKey, withRandomSignatures } from "../keys.ts";
 import type { LightClientOptions } from "../light_client.ts";
 import { SEND_DEADLINE_MS, type SenderOptions } from "../sender.ts";
@@ -18,6 +19,7 @@ import { createProgressCheck } from "./progress.ts";
 export interface ClientOptions
   extends Pick<LightClientOptions, "checkpoint" | "bls" | "nowMs" | "ageMsMax">,
     Pick<NodesOptions, "firstCheckpoint">,
+    JoinSwitch,
     Pick<SenderOptions, "suite" | "fee" | "feeCap"> {
   /** One node or gateway, or several in the order in which they are tried. Default: the local testnet. */
   readonly url?: string | readonly string[] | undefined;
@@ -37,9 +39,6 @@ export interface ClientOptions
   readonly fetch?: Fetch | undefined;
   /** False uses HTTP alone. Default: transactions and fills take an order link, if the node offers one and `fetch` is the runtime's. */
   readonly orderLinks?: boolean | undefined;
-  /** True signs the orders and quotes of one turn of the event loop as one transaction, and gives encrypted ones one ciphertext. They
-   *  share its hash, fee and expiry. */
-  readonly joinOrders?: boolean | undefined;
 }
 
 /** EN6: the node that runs inside this program. */
@@ -74,6 +73,7 @@ const OPTION_KEYS = [
   "requestDeadlineMs",
   "fetch",
   "orderLinks",
+  "join",
   "joinOrders",
   "bls",
   "suite",
@@ -91,7 +91,7 @@ export function createSession(given: ClientOptions, barrier: Barrier = () => Pro
   // A misspelt `chainId` would otherwise switch verification off.
   checkKeys(given, OPTION_KEYS, "createClient({ url, account })");
   const { urls, chainId, deadlineMs, requestDeadlineMs } = connectionOf(given);
-  for (const name of ["orderLinks", "joinOrders"] as const)
+  for (const name of ["orderLinks", "join", "joinOrders"] as const)
     if (typeof (given[name] ?? false) !== "boolean") throw inputError(`\`${name}\` must be true or false, not ${show(given[name])}.`);
   const earlierChain = given.earlierChain === undefined ? undefined : idOf<ChainId>(given.earlierChain, "earlierChain");
   const options = { ...given, earlierChain, deadlineMs, requestDeadlineMs };

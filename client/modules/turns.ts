@@ -1,6 +1,7 @@
-/** OL14: `buy`, `sell`, `close` and `quote` read from a node before they sign, and the responses come at different times. So with
- *  `joinOrders` a call notes its turn of the event loop when it begins, and the calls of a turn go on to be signed together. */
+/** OL14: `buy`, `sell`, `close` and `quote` read from a node before they sign, and the responses come at different times. So a call that
+ *  may be joined notes its turn of the event loop when it begins, and the calls of a turn go on to be signed together. */
 
+import { isJoining } from "../joining.ts";
 import { atTurnEnd } from "../submissions.ts";
 import type { Session } from "./session.ts";
 
@@ -35,7 +36,7 @@ export function joinable<Given extends Request, Result>(
   kind: "order" | "quote",
   method: (request: Given) => Promise<Result>,
 ): (request: Given) => Promise<Result> {
-  if (session?.options.joinOrders !== true) return method;
+  if (session === undefined || !isJoining(session.options)) return method;
   return (request) => {
     if (typeof request !== "object" || request === null) return method(request);
     const turns = (request.sealed ?? (kind === "order" && request.mode !== "postOnly")) ? TURNS.sealed : TURNS.open;

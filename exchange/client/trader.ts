@@ -5,9 +5,18 @@ import "../../client/codecs.ts";
 
 import { createChainKnowledge } from "../../client/chain_knowledge.ts";
 import type { Answer } from "../../client/http.ts";
+import type { Joinable } from "../../client/joiner.ts";
+import {
+  canShare,
+  createCallJoiner,
+  hasModules,
+  hasOrder,
+  isJoining,
+  type JoinSwitch,
+  type Part,
+  statusOfPart,
+} from "../../client/joining.ts";
 import { createNodeLightClient } from "../../client/light_client.ts";
-import { canJoin, createJoiner, type Joined, type Part, statusOfPart } from "../../client/links/joining.ts";
-import { canShareCiphertext, createSealedJoiner, hasOrder, type SealedCall } from "../../client/links/sealed_joining.ts";
 import { SPAN_MAX } from "../../client/nonces.ts";
 import { createSendQueue } from "../../client/send_queue.ts";
 import {
@@ -22,7 +31,6 @@ import {
 } from "../../client/sender.ts";
 import { isCancelling } from "../../client/sender_state.ts";
 import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../../types/markets/market_operation.ts";
-import { isLongKind } from "../../types/modules/long_operation.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { bestPriceFor, nearProven, priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
@@ -45,18 +53,15 @@ export interface ReportedTrade extends Executed {
   prove(options?: { readonly signal?: AbortSignal | undefined }): Promise<TradeProof>;
 }
 
-export interface TraderOptions extends SenderOptions {
-  /** True signs the orders and quotes of one turn of the event loop as one transaction, and gives encrypted ones one ciphertext. They
-   *  share its hash, fee and expiry, and each call gets the codes of its own operations. */
-  readonly joinOrders?: boolean | undefined;
-}
+/** A trader joins only orders and quotes. */
+export interface TraderOptions extends SenderOptions, JoinSwitch {}
 
 /** The result of a whole transaction. */
 type Sent =
   | Exclude<SendResult, Executed>
   | { readonly type: "executed"; readonly result: Executed; readonly prove: ReportedTrade["prove"] };
 
-interface SealedOrders extends SealedCall {
+interface Orders extends Joinable {
   readonly operations: readonly Operation[];
   part?: Part;
 }
@@ -102,24 +107,16 @@ export function createTrader(options: TraderOptions): Trader {
   const readPretrade = createPretradeReader();
   const provenMarks = sharedRead(() => awaitMarks(() => readMarks(rpc.call, light), deadlineMs));
   const inTurn = createSendQueue<Sent>({ deadlineMs, inFlightMax: SPAN_MAX, tooOld: () => unsent("waitedTooLong") });
-  const joinOpen = createJoiner((operations) => sendInTurn(operations, { isSealed: false }));
-  const joinSealed = createSealedJoiner<SealedOrders, Sent>((calls, { gasMax }) => {
-    const all: Operation[] = [];
-    for (const call of calls) {
-      call.part = { first: all.length, count: call.slotCount };
-      all.push(...call.operations);
-    }
-    return sendInTurn(all, { isSealed: true, gasMax });
-  });
-
-  async function join(operations: readonly Operation[], { isSealed }: { readonly isSealed: boolean }): Promise<Joined<Sent>> {
-    if (!isSealed) return canJoin(operations) ? joinOpen(operations) : undefined;
-    // GW2: the operation of a module could exceed the allowance, and fail all that follow it.
-    if (!canShareCiphertext(operations) || !hasOrder(operations) || operations.some(({ kind }) => isLongKind(kind))) return undefined;
-    const call: SealedOrders = { operations, slotCount: operations.length };
-    const result = await joinSealed(call);
-    return { result, part: call.part as Part };
-  }
+  const joinerOf = ({ isSealed }: { readonly isSealed: boolean }) =>
+    createCallJoiner<Orders, Sent>((calls, { canPart }) => {
+      const all: Operation[] = [];
+      for (const call of calls) {
+        call.part = { first: all.length, count: call.size };
+        all.push(...call.operations);
+      }
+      return sendInTurn(all, { isSealed, canPart });
+    });
+  const joiners = { open: joinerOf({ isSealed: false }), sealed: joinerOf({ isSealed: true }) };
 
   async function sendNow(operations: readonly Operation[], how: DraftOptions): Promise<Sent> {
     const first = await sender.prepare(operations, how);
@@ -137,11 +134,14 @@ export function createTrader(options: TraderOptions): Trader {
     isCancelling(operations) ? sendNow(operations, how) : inTurn(operations, () => sendNow(operations, how));
 
   async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
-    const joined = options.joinOrders === true ? await join(operations, { isSealed }) : undefined;
-    const sent = joined?.result ?? (await sendInTurn(operations, { isSealed }));
+    const isShareable = isJoining(options) && canShare({ slots: operations }, { isSealed, isAsked: false });
+    // GW2: the operation of a module could exceed the allowance, and fail all that follow it.
+    const isJoined = isShareable && hasOrder(operations) && !hasModules(operations);
+    const call: Orders = { operations, size: operations.length, isPrompt: !isSealed };
+    const sent = await (isJoined ? joiners[isSealed ? "sealed" : "open"](call) : sendInTurn(operations, { isSealed }));
     if (sent.type !== "executed") return sent;
     const { result, prove } = sent;
-    const status = joined === undefined ? result.status : statusOfPart(result.status, joined.part);
+    const status = call.part === undefined ? result.status : statusOfPart(result.status, call.part);
     // The method is not enumerable, so that a result can still be cloned and compared.
     return Object.defineProperty({ ...result, status, proven: "none" }, "prove", { value: prove }) as ReportedTrade;
   }

@@ -184,7 +184,7 @@ const withoutProxyBypass = {
   transform: (code, id) => (id.endsWith("/client/loopback.ts") ? code.replaceAll("directTo(url)", "undefined") : undefined),
 };
 
-/** A bundler keeps every method of a client. The dashboard's clients neither call these nor join orders. */
+/** A bundler keeps every method of a client. The dashboard's clients neither call these nor join calls. */
 const withoutUnusedMethods = {
   name: "without-unused-methods",
   enforce: "pre",
@@ -195,11 +195,17 @@ const withoutUnusedMethods = {
         .replace(/^ {6}(async )?retire\b.*\n( {7}.*\n)+ {6}\},\n/m, "");
     if (id.endsWith("/client/rpc.ts"))
       return code.replace(/^ {4}(forecast|submitBundle|bundle|builder): .*\n(( {6}.*\n)+ {4}\},\n)?/gm, "");
+    if (id.endsWith("/client/modules/send.ts"))
+      return code
+        .replace("createShares(single.resume)", "{ resume: single.resume, resultOf: (given, follow) => follow(given) }")
+        .replace(/createJoinedCalls\(\{.*\}\)/, "single.send");
+    if (id.endsWith("/client/joining.ts")) return code.replace("if (canPart !== true) return bySlots;", "return bySlots;");
+    if (id.endsWith("/client/modules/turns.ts")) return code.replace("session === undefined || !isJoining(session.options)", "true");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
     return code
       .replace(/^ {4}(pay|balance|deposits|cold|revive|barrier|watch|faucet): .*\n|^ {2}const barrier = .*\n/gm, "")
       .replace(/createSession\(options, .*\);/, "createSession(options);")
-      .replace(/withJoinedOrders\((.*), session\)/, "$1");
+      .replace(", paidUntilMs: createPayeeMemory()", "");
   },
 };
 

@@ -8,7 +8,7 @@ import { FAST, openVenue } from "../../exchange/test/integrations/ccxt/local_ven
 
 t.setTimeout(120_000);
 
-t.test("OL16: a `check` that rejects sends no order, and an aborted `onSigned` holds no other call", async (t) => {
+t.test("CL69: a `check` that rejects sends no order, and an aborted `onSigned` holds no other call", async (t) => {
   const client = openVenue(t).clientOf(2);
   await client.margin.deposit({ amount: "1000", ...FAST });
   const bid = { subaccount: 1, market: BTC, side: "buy", mode: "limit", price: 9_500, size: 100 };

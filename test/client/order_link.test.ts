@@ -5,12 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { type WebSocket, WebSocketServer } from "ws";
 import { createLinkRelay } from "../../client/links/gateway.ts";
-import { canJoin, createJoiner, statusOfPart } from "../../client/links/joining.ts";
 import { LINK_TIMES, OrderLink } from "../../client/links/order_link.ts";
 import { linkUrlOf } from "../../client/links/send.ts";
-import { linked } from "../../client/operations.ts";
 import { openEventLink } from "../../exchange/client/link_events.ts";
-import { cancelOrder, placeOrder } from "../../exchange/client/market_operations.ts";
 import { recordsIn } from "../../types/rpc/order_link.ts";
 import { openLink } from "../support/link_client.ts";
 
@@ -209,29 +206,4 @@ t.test("OL13: a gateway passes a link on to the first node that greets, and ends
   second.socket.send("text");
   t.equal(await second.closed, 4008);
   await until(() => node.server.clients.size === 0);
-});
-
-t.test("OL14: the orders of one turn are joined up to 64, and each gets its own codes", async (t) => {
-  const order = placeOrder({ market: 1, side: "buy", price: 1, size: 1, id: 1 });
-  const lists = [[order, order], linked([order, order]), [cancelOrder({ market: 1, id: 1 })], [{ ...order, asset: -1 }], []];
-  t.strictSame(lists.map(canJoin), [true, false, false, false, false]);
-  const join = createJoiner(async ({ length }) => ({ type: length === 3 ? "notSent" : "sent", length }));
-  const joined = await Promise.all(Array.from({ length: 34 }, () => join([order, order])));
-  t.strictSame(joined[31], { result: { type: "sent", length: 64 }, part: { first: 62, count: 2 } });
-  t.strictSame(joined[33], { result: { type: "sent", length: 4 }, part: { first: 2, count: 2 } });
-  t.equal(await join([order]), undefined, "a single call goes alone");
-  t.strictSame(await Promise.all([join([order]), join([order, order])]), [undefined, undefined], "and so does what was not signed");
-
-  const failed = { code: 101, codeName: "operationsFailed" };
-  const status = { ...failed, operationCodes: [0, 7, 8], operationCodeNames: ["ok", "a", "b"], advice: "for a" };
-  t.strictSame(
-    [0, 1, 2].map((first) => statusOfPart(status, { first, count: 1 })),
-    [
-      { code: 0, codeName: "ok", operationCodes: [0], operationCodeNames: ["ok"] },
-      { ...failed, operationCodes: [7], operationCodeNames: ["a"], advice: "for a" },
-      { ...failed, operationCodes: [8], operationCodeNames: ["b"] },
-    ],
-  );
-  const full = { code: 120, codeName: "blockFull", operationCodes: [], operationCodeNames: [] };
-  t.strictSame(statusOfPart(full, { first: 1, count: 1 }), full, "GW15: what did not run fails for all");
 });

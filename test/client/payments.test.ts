@@ -144,7 +144,7 @@ t.test("pay: a failure is a ClientError that says what failed, why, and what to 
 t.test("pay: more equal payments at once than there are nonces to reserve, to a new account, are all paid", async (t) => {
   const to = newId();
   const receipts = await Promise.all(
-    Array.from({ length: 300 }, () => client.pay({ to, amount: 1n, sealed: false, open: true, prove: false })),
+    Array.from({ length: 300 }, () => client.pay({ to, amount: 1n, sealed: false, open: true, join: false, prove: false })),
   );
   t.equal(new Set(receipts.map(({ nonce }) => nonce)).size, 300);
   t.equal(await unitsOf(to), 300n);

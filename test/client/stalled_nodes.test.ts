@@ -4,7 +4,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { followEventsOf } from "../../client/events.ts";
 import { cancelOrder, createRpc, createTrader, placeOrder, testnetAccount } from "../../client/index.ts";
-import { withJoinedOrders } from "../../client/modules/joined.ts";
 import { createOrderAges } from "../../client/order_age.ts";
 import { BTC } from "../../exchange/modules/margin/test/margin_fixture.ts";
 import { FAST, openVenue } from "../../exchange/test/integrations/ccxt/local_venue.ts";
@@ -138,23 +137,21 @@ t.test("CL25: a queue that moves drops no order, and an outage drops no cancel",
   t.strictSame(tooOld(), [true, false]);
 });
 
-t.test("OL14: joined orders that are too old are not sent alone", async (t) => {
-  const refusal = { ok: false, type: "notSent", reason: "waitedTooLong" };
-  const { send } = withJoinedOrders(
-    { send: async (operations) => (operations.length > 1 ? refusal : "sent") },
-    { options: { joinOrders: true } },
-  );
-  t.strictSame(await Promise.all([1, 2].map((id) => send([orderOf(id)], { sealed: false }))), [refusal, refusal]);
-});
-
 const SENDERS = {
   createClient({ fetch }) {
-    const client = createNativeClient({ url: URLS[0], account: testnetAccount(1), fetch, deadlineMs: 600_000, requestDeadlineMs: 600_000 });
+    const client = createNativeClient({
+      url: URLS[0],
+      account: testnetAccount(1),
+      join: false,
+      fetch,
+      deadlineMs: 600_000,
+      requestDeadlineMs: 600_000,
+    });
     return { inFlight: 64, send: (order) => client.send([order], { sealed: false, ...FAST }).catch((error) => error) };
   },
   createTrader({ fetch, fixture }) {
     const rpc = createRpc({ baseUrl: URLS[0], deadlineMs: 600_000, fetch });
-    const trader = createTrader({ rpc, chainId: fixture.ledger.chainId, account: testnetAccount(1), deadlineMs: 600_000 });
+    const trader = createTrader({ rpc, chainId: fixture.ledger.chainId, account: testnetAccount(1), join: false, deadlineMs: 600_000 });
     return { inFlight: 112, send: (order) => trader.send([order], { isSealed: false }) };
   },
 };

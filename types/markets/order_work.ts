@@ -1,4 +1,4 @@
-/** OL16: how a sender learns the gas that an account's orders need. The exchange serves the route, and adds prices and funds to it. */
+/** CL68: how a sender learns the gas that an account's orders need. The exchange serves the route, and adds prices and funds to it. */
 
 import { defineRoute, parameter } from "../rpc/route.ts";
 import { count } from "../rpc/values.ts";

@@ -23,9 +23,11 @@ export interface CostDeclaration {
   readonly hookWork?: number;
   /** What its handlers read depends on a cache in memory, so only `work.charge` counts. */
   readonly hasCache?: boolean;
+  /** CL66: the operations that the SDK never joins with other calls, since a rule or a client needs them to have their own transaction. */
+  readonly alone?: readonly string[];
 }
 
-export const COST_KEYS = ["gas", "rows", "hookWork", "hasCache"] as const satisfies readonly (keyof CostDeclaration)[];
+export const COST_KEYS = ["gas", "rows", "hookWork", "hasCache", "alone"] as const satisfies readonly (keyof CostDeclaration)[];
 
 export const DECLARED_GAS_MAX = 16_384;
 export const HOOK_WORK_MAX = 2 ** 18;
@@ -35,11 +37,12 @@ export interface Costs {
   readonly rows: Named<RowRule>;
   readonly hookWork: number | undefined;
   readonly hasCache: boolean;
+  readonly alone?: readonly string[];
 }
 
-export function costsOf({ gas, rows, hookWork, hasCache = false }: CostDeclaration): Costs {
+export function costsOf({ gas, rows, hookWork, hasCache = false, alone }: CostDeclaration): Costs {
   const withoutPrototype = <T>(record: Named<T> | undefined): Named<T> => Object.setPrototypeOf({ ...record }, null) as Named<T>;
-  return { gas: withoutPrototype(gas), rows: withoutPrototype(rows), hookWork, hasCache };
+  return { gas: withoutPrototype(gas), rows: withoutPrototype(rows), hookWork, hasCache, ...(alone && { alone }) };
 }
 
 const NO_COSTS = costsOf({});

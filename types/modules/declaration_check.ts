@@ -93,7 +93,7 @@ export function findCostMistakes(given: object): string[] {
   const declaration = given as Unchecked;
   const mistakes: string[] = [];
   const report: Report = (place, message) => void mistakes.push(`${place}: ${message}`);
-  const { hookWork, hasCache } = declaration;
+  const { hookWork, hasCache, alone = [] } = declaration;
   const entriesFor = (key: string, section: string): [string, unknown][] => {
     const legacy = key === "gas" && isRecord(declaration.legacy) ? declaration.legacy : {};
     const sections = [declaration[section], legacy.operationNames, legacy.transactionNames];
@@ -107,6 +107,7 @@ export function findCostMistakes(given: object): string[] {
   for (const [place, gas] of entriesFor("gas", "operations")) checkInteger(gas, 1, DECLARED_GAS_MAX, place, report);
   for (const [place, rule] of entriesFor("rows", "tables")) checkRowRule(rule, place, report);
   if (hookWork !== undefined) checkInteger(hookWork, 1, HOOK_WORK_MAX, "hookWork", report);
+  if (!Array.isArray(alone) || alone.some((name) => typeof name !== "string")) report("alone", "expected a list of names of operations");
   if (hasCache !== undefined && typeof hasCache !== "boolean") report("hasCache", "expected true or false");
   return mistakes;
 }

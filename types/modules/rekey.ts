@@ -10,6 +10,8 @@ export const rekey = defineModule({
   name: "rekey",
   version: 1,
   maturity: "beta",
+  // Its nonce and fee belong to the key that it retires.
+  alone: ["change"],
   gas: { change: 128 },
   tables: {
     /** Every key that an account with a changed key has ever had, its first one included. `paysUntilMs` is 0 but for AK8. */

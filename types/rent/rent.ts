@@ -18,6 +18,8 @@ export const rent = defineModule({
   name: "rent",
   version: 1,
   maturity: "beta",
+  // CS5: only a revival that is alone pays its own fee.
+  alone: ["revive"],
   gas: { renew: 8, evict: 2_048, revive: 32 },
   /** `rentPerDay` is in smallest units of the fee asset. `dayMs` is 86,400,000 except in tests. */
   parameters: { rentPerDay: t.u32, dayMs: t.u32 },

@@ -31,6 +31,7 @@ export const SEND_KEYS = [
   "expiresAfter",
   "fee",
   "feeCap",
+  "join",
   "onSigned",
   "signal",
 ] as const satisfies (keyof OperationOptions)[];

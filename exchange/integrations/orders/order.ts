@@ -1,6 +1,6 @@
 /** An order as it is stored, and the updates that report its changes. `Data` is what an adapter keeps with it, and must survive JSON. */
 
-import type { Part } from "../../../client/links/joining.ts";
+import type { Part } from "../../../client/joining.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
 import type { Placement, Terms } from "./terms.ts";
 

@@ -20,6 +20,8 @@ export const blobs = defineModule({
   version: 3,
   added: { 2: { tables: ["space"] }, 3: { tables: ["clock", "halts"] } },
   maturity: "beta",
+  // The client finds an announcement's number by its transaction.
+  alone: ["announce", "certify"],
   gas: { announce: 32, certify: 1_024 },
   hookWork: 8_192,
   needs: [namespaces],

@@ -127,6 +127,8 @@ export const bridges = defineModule({
   name: "bridges",
   version: 1,
   maturity: "beta",
+  // A packet's ticket names its transaction.
+  alone: ["limit", "pause", "send", "call", "pledge", "relay", "advance", "fork"],
   gas: { limit: 2_048, send: 32, call: 64, pledge: 128, claim: 16, relay: 8_192, advance: 1_024, fork: 2_048 },
   needs: [markets, venue],
   parameters: { ...prices, ...thaw },

@@ -40,6 +40,7 @@ export const channels = defineModule({
   version: 2,
   added: { 2: { tables: ["contents"], operations: ["channelSubmitContent"] } },
   maturity: "beta",
+  alone: ["channelSubmit", "channelSubmitContent", "channelSubmitQuote"],
   gas: {
     channelOpen: 32,
     channelJoin: 24,

@@ -93,6 +93,8 @@ export const custody = defineModule({
     },
   },
   maturity: "experimental",
+  // The client finds a withdrawal's id by its transaction.
+  alone: ["report", "sign", "signVoid", "quoteFee", "stop", "resume", "approve", "withdraw", "withdrawWithin"],
   // A withdrawal also pays for the witnesses' free signatures.
   gas: {
     report: 1_024,

@@ -41,6 +41,7 @@ export const guards = defineModule({
   added: { 2: { tables: ["markouts", "costs", "cycles"] } },
   maturity: "beta",
   hookWork: 16_384,
+  alone: ["pause", "strikeChange"],
   gas: { setLimits: 32, pause: 32, resume: 128, protect: 48, strikeChange: 16, lift: 32, rescue: 64 },
   needs: [markets, margin],
   /** `washUnits` 0 and `sealedSeconds` 0 turn their measures off. */

@@ -88,6 +88,7 @@ export const margin = defineModule({
   },
   maturity: "beta",
   hasCache: true,
+  alone: ["takeOver", "lowerCap", "freezeProfits"],
   hookWork: 98_304,
   gas: {
     deposit: 16,

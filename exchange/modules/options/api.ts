@@ -99,6 +99,7 @@ export const options = defineModule({
   added: { 2: { events: ["accountDisplaced"] }, 3: { tables: ["ceilings"], operations: ["listWithCeiling"], errors: ["badCeiling"] } },
   maturity: "experimental",
   hookWork: 24_576,
+  alone: ["report"],
   gas: { list: 1_024, report: 128, settleExpiry: 256, openVault: 64, joinVault: 48, leaveVault: 48, listWithCeiling: 1_024 },
   needs: [markets, venue, oracles, margin],
   parameters: { windowSeconds: t.u32, restSeconds: t.u32 },

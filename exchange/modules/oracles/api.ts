@@ -52,6 +52,7 @@ export const oracles = defineModule({
     },
   },
   maturity: "beta",
+  alone: ["report", "holdFeed"],
   gas: { report: 32, setFeed: 256, holdFeed: 64, setDecimals: 256, removeFeed: 256 },
   needs: [venue],
   /** The feeds that the plan itself sets, as in "BTC/USD:2,ETH/USD:2:10%", and the reporters of all of them. */

@@ -33,6 +33,7 @@ export const programs = defineModule({
   name: "programs",
   version: 1,
   maturity: "beta",
+  alone: ["install", "create", "call"],
   gas: { upload: 128, install: 256, create: 48, call: 32 },
   hookWork: 16_384,
   hasCache: true,

@@ -114,6 +114,8 @@ export const rollups = defineModule({
   version: 2,
   added: { 2: { tables: ["bounds"] } },
   maturity: "experimental",
+  // The client finds a new rollup's number by its transaction.
+  alone: ["create", "dispute", "bisect", "choose", "prove"],
   gas: {
     create: 80,
     batch: 80,

@@ -32,6 +32,8 @@ export const settlement = defineModule({
   added: { 2: { errors: ["cannotCapSupply"] } },
   maturity: "beta",
   hookWork: 16_384,
+  // The client finds an offer's number by its transaction.
+  alone: ["offer"],
   gas: { offer: 48, accept: 64, decline: 48, collect: 32, dividend: 128 },
   needs: [markets],
   /** What an open offer locks in the fee asset, and how far ahead a record time must be. Less than a day is for test chains. */

@@ -58,6 +58,7 @@ const FIRST = {
   name: "validity",
   version: 1,
   maturity: "experimental",
+  alone: ["settle", "claim", "claimBalance"],
   gas: { retire: 32, setUrl: 32, open: 32, deposit: 32, settle: 16_384, exit: 32, claim: 256 },
   needs: [venue],
   parameters,

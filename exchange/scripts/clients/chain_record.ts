@@ -9,7 +9,7 @@ import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { decodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Side } from "../../../types/markets/terms.ts";
-import { OPERATION_BYTES, type Operation } from "../../../types/transactions/transaction.ts";
+import { OPERATION_BYTES, OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../modules/margin/api.ts";
 import { ISOLATED_SUBACCOUNTS_FROM } from "../../modules/margin/client/subaccounts.ts";
 import type { Output } from "../../modules/margin/client/views.ts";
@@ -43,6 +43,12 @@ export interface PublicOrder extends Terms {
   readonly code: number | undefined;
 }
 
+/** A transfer in a transaction that a block has made public. */
+export interface PublicTransfer extends Pick<PublicOrder, "height" | "isSealed" | "transaction"> {
+  readonly amount: bigint;
+  readonly isPaid: boolean;
+}
+
 /** The terms of a trigger, as a block has first had them. */
 export interface PublicTrigger extends Pick<PublicOrder, "height" | "market" | "side" | "price" | "lots"> {
   readonly limit: number;
@@ -55,6 +61,7 @@ export class AccountRecord {
   readonly keys: readonly string[];
   readonly orders = new Map<number, OrderRecord>();
   readonly publicOrders: PublicOrder[] = [];
+  readonly transfers: PublicTransfer[] = [];
   /** By their terms. */
   readonly publicTriggers = new Map<string, PublicTrigger>();
   /** By the id under which an order trades. */
@@ -136,12 +143,17 @@ export class ChainRecord {
       const account = this.#options.accounts.find(({ keys }) => keys.includes(transaction?.sender ?? ""));
       if (transaction === undefined || account === undefined) continue;
       const slots = slotsOf(operationsOf(transaction.bytes, opened[index]));
+      const { bytes, hash } = transaction;
+      const isSealed = bytes[0] !== TRANSACTION_KINDS.open;
       for (let at = 0; at < slots.length; at++) {
-        const order = decodeMarketOperation(slots.at(at) as Operation);
+        const slot = slots.at(at) as Operation;
+        const isDone = receipts.at(index)?.operationCodes[at] === 0;
+        if (slot.kind === OPERATION_KINDS.transfer)
+          account.transfers.push({ height: this.height, isSealed, transaction: hash, amount: slot.amount, isPaid: isDone });
+        const order = decodeMarketOperation(slot);
         if (order?.type !== "place") continue;
         const terms = { price: order.price * tickOf(order.market), lots: order.size };
-        const [{ market, side }, { bytes, hash }] = [order, transaction];
-        const isSealed = bytes[0] !== TRANSACTION_KINDS.open;
+        const { market, side } = order;
         account.publicOrders.push({
           ...terms,
           market,
@@ -151,7 +163,7 @@ export class ChainRecord {
           transaction: hash,
           code: receipts.at(index)?.code,
         });
-        if (receipts.at(index)?.operationCodes[at] === 0) this.#notePlaced(account, order.id, { ...terms, transaction: bytes.slice() });
+        if (isDone) this.#notePlaced(account, order.id, { ...terms, transaction: bytes.slice() });
       }
     }
   }

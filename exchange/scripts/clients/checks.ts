@@ -12,6 +12,7 @@ export const CHECKS = {
   refusedNeverHappens: { kind: "safety", unit: "refusals" },
   endedStaysEnded: { kind: "safety", unit: "orders reported as ended" },
   atMostOnce: { kind: "safety", unit: "orders" },
+  joinedPaidOnce: { kind: "safety", unit: "payments that shared a transaction" },
   stopsCover: { kind: "safety", unit: "blocks of stops" },
   readsShowWrites: { kind: "safety", unit: "reads" },
   finalState: { kind: "safety", unit: "comparisons" },

@@ -2,6 +2,7 @@
  *  has every envelope decrypted that the node has seen, also those that it refused. */
 
 import { checkOf } from "../../../chaos/verdict/verdict.ts";
+import type { Account } from "../../../client/keys.ts";
 import { signOpen } from "../../../client/open.ts";
 import { transfer } from "../../../client/operations.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
@@ -287,6 +288,12 @@ const submit = (body: Uint8Array): Promise<Response> =>
     body: body as Uint8Array<ArrayBuffer>,
   });
 
+/** Has the leader take an envelope that it would refuse. False: it cannot be ordered. */
+export async function orderUnchecked(world: World, bytes: Uint8Array): Promise<boolean> {
+  for (const node of world.nodes) node.admitUnchecked(hashTransaction(bytes));
+  return (await submit(bytes)).ok;
+}
+
 /** One envelope of each sender goes in a block, since a pool takes no second one with the same nonce. */
 async function orderAll(world: World, attacks: readonly Attack[]): Promise<void> {
   const ordering = attacks.map(async ({ twin: { record }, envelopes, tried }) => {
@@ -294,8 +301,7 @@ async function orderAll(world: World, attacks: readonly Attack[]): Promise<void>
       const isDecrypted = (): boolean => record.publicOrders.some(({ transaction }) => transaction === hash);
       if (isDecrypted() || tried.has(hash)) continue;
       tried.add(hash);
-      for (const node of world.nodes) node.admitUnchecked(hash);
-      const { ok } = await submit(bytes);
+      const ok = await orderUnchecked(world, bytes);
       for (const endMs = performance.now() + ROUND_MS_MAX; ok && !isDecrypted() && performance.now() < endMs; ) await sleep(100);
       world.log(`${record.name}: the leader ${isDecrypted() ? "has had an envelope decrypted" : "could not order an envelope"}`);
     }
@@ -309,16 +315,22 @@ function afterOtherProgram(nonceOf: (world: World, envelope: SealedEnvelope) => 
     if (first === undefined || !isNew) return await serve();
     const key = [record.name, ...keysOf(record.name)].map((name) => world.accountOf(name)).find(({ id }) => id === first.sender);
     assert(key !== undefined, "a front end signs with a key of its account");
-    // With another `id`, this process does not reserve the nonce, as another program would not.
-    const account = { ...key, id: world.accountOf("other program").id, signingKey: key.id };
-    const terms = { account, chainId: world.chainId, expiryHeight: Height.of(world.chain.height + 100), feeMax: 10_000n };
-    const operations = [transfer({ to: world.accountOf("maker").id, asset: world.feeAsset, amount: 1n })];
-    const signed = signOpen({ ...terms, nonce: await nonceOf(world, first), operations });
-    assert(signed.ok, "the other program's transaction is well formed");
-    assert((await submit(signed.transaction.bytes)).ok, "the other program's nonce is free");
-    await (await fetch(`${NODE}/v1/transactions/${signed.transaction.hash}?waitMs=1000`)).json();
+    assert(await sendAsOtherProgram(world, key, await nonceOf(world, first)), "the other program's nonce is free");
     return serve();
   };
+}
+
+/** Waits a second for the result. False: the node has refused the transaction. */
+export async function sendAsOtherProgram(world: World, key: Account, nonce: number): Promise<boolean> {
+  // With another `id`, this process does not reserve the nonce, as another program would not.
+  const account = { ...key, id: world.accountOf("other program").id, signingKey: key.id };
+  const terms = { account, chainId: world.chainId, expiryHeight: Height.of(world.chain.height + 100), feeMax: 10_000n };
+  const operations = [transfer({ to: world.accountOf("maker").id, asset: world.feeAsset, amount: 1n })];
+  const signed = signOpen({ ...terms, nonce, operations });
+  assert(signed.ok, "the other program's transaction is well formed");
+  if (!(await submit(signed.transaction.bytes)).ok) return false;
+  await (await fetch(`${NODE}/v1/transactions/${signed.transaction.hash}?waitMs=1000`)).text();
+  return true;
 }
 
 async function nextNonceOf({ feeAsset }: World, { sender }: SealedEnvelope): Promise<number> {

@@ -108,6 +108,13 @@ export function twinPlanOf({ seed, ...plan }: Plan): Plan | undefined {
   };
 }
 
+/** CT12: every fifth seed also pays through its own route and faults. */
+export function paymentPlanOf(plan: Plan): Plan | undefined {
+  if (plan.seed % 5 !== 1) return undefined;
+  const paying: Plan = { ...plan, frontEnds: ["sender"], routines: [], isSpot: true };
+  return { ...paying, faults: plan.faults.filter((fault) => applies(fault, paying)) };
+}
+
 export function planOf(seed: number): Plan {
   const random = createStream(seed, "clients/plan");
   const focus = FOCUSES[seed % ROUND_SEEDS] ?? RARE_FOCUSES[Math.floor(seed / ROUND_SEEDS) % RARE_FOCUSES.length];

@@ -18,7 +18,8 @@ import { FAULTS_MS, runFaults } from "./faults.ts";
 import { loadFrontEnd, type Opener, type Openers } from "./front_ends/index.ts";
 import { playHostile, victimsOf } from "./hostile.ts";
 import { Market } from "./market.ts";
-import { type FrontEndName, type Plan, twinPlanOf } from "./plan.ts";
+import { PAYER, playPayments } from "./payments.ts";
+import { type FrontEndName, type Plan, paymentPlanOf, twinPlanOf } from "./plan.ts";
 import { kill, newProgram, programs, simulate, sleep } from "./runtime/clock.ts";
 import { bls } from "./runtime/stand_ins.ts";
 import { playTwins, twinsOf } from "./twins.ts";
@@ -52,12 +53,14 @@ export async function runPlan(plan: Plan): Promise<RunResult> {
   const twinPlan = twinPlanOf(plan);
   const twins = twinPlan && (await runWorld(twinPlan, playTwins, twinsOf(twinPlan)));
   const hostile = twinPlan && (await runWorld({ ...twinPlan, orderLinks: true }, playHostile, victimsOf(twinPlan)));
-  const further = [twins, hostile].flatMap((each) => each ?? []);
+  const paymentPlan = paymentPlanOf(plan);
+  const payments = paymentPlan && (await runWorld(paymentPlan, playPayments, [PAYER]));
+  const further = [twins, hostile, payments].flatMap((each) => each ?? []);
   const { findings: attacked = [], lies = [] } = hostile?.played ?? {};
   const { bots = [], faults = [], findings: found = [] } = main.played ?? {};
   const failures = [...main.world.failures, ...further.flatMap(({ world }) => world.failures)];
   const crashes = [...main.world.nodes, ...bots].map((_, at): Finding => ({ check: "noCrash", error: failures[at] }));
-  const findings: readonly BotFinding[] = [...crashes, ...found, ...(twins?.played ?? []), ...attacked];
+  const findings: readonly BotFinding[] = [...crashes, ...found, ...(twins?.played ?? []), ...attacked, ...(payments?.played ?? [])];
   const used = [...new Map([...main.openers, ...(twins?.openers ?? [])])].flatMap(([name, opener]) => {
     const count = bots.find(({ options }) => options.record.name === name)?.calls.length ?? 0;
     const incomplete = typeof opener === "string" ? opener : undefined;

@@ -65,7 +65,7 @@ export class World implements Cluster {
   readonly #hasTwins: boolean;
   readonly #accounts = new Map<string, Account>();
 
-  /** `twins` names the accounts of CT8 or CT10, whose chain has a second market. */
+  /** `twins` names the accounts of CT8, CT10 or CT12, whose chain has a second market. */
   constructor(plan: Plan, folder: string, twins?: readonly string[]) {
     this.#hasTwins = twins !== undefined;
     this.plan = plan;

@@ -49,6 +49,8 @@ const SEEDS: Readonly<Record<string, number>> = {
   "sealed-offer-below-floors": 5,
   "sealed-order-takes-next-nonce": 5,
   "ccxt-invites-repeated-order": 5,
+  "aborted-payment-is-paid": 1,
+  "joined-payments-are-sent-again": 1,
 };
 const TRIES = 25;
 const DEADLINE_MS = 550_000;
@@ -70,7 +72,7 @@ t.test("each bug that names this file has a seed", async (t) => {
 });
 
 if (OWN_RUNTIME === "node" && planted in SEEDS)
-  t.test("CT3, CT4, CT5, CT6, CT7, CT8, CT9, CT10, CT11: no seed fails with the bug and holds without it", async (t) => {
+  t.test("CT3, CT4, CT5, CT6, CT7, CT8, CT9, CT10, CT11, CT12: no seed fails with the bug and holds without it", async (t) => {
     const first = SEEDS[planted];
     const later = Array.from({ length: 4 * TRIES }, (_, turn) => first + turn * periodOf(first));
     const seeds = later.filter((seed) => planOf(seed).marginVersion === planOf(first).marginVersion).slice(0, TRIES);

@@ -41,6 +41,7 @@ export const venue = defineModule({
     },
   },
   maturity: "beta",
+  alone: ["halt", "strike"],
   gas: {
     announce: 256,
     approve: 32,

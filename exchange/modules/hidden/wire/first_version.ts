@@ -103,6 +103,7 @@ export const FIRST_VERSION = {
   name: "hidden",
   version: 1,
   maturity: "experimental",
+  alone: ["withdraw", "order", "orderAtMid", "deal", "renew", "take", "close", "share", "reveal"],
   // GW8: the gas of a proof covers its verifying.
   gas: {
     retirePool: 8_192,

@@ -149,7 +149,7 @@ t.test("X132: the orders of a large account are free until the block's work for 
   t.equal(fixture.send("alice", ...bids(10)), "ok", "each block begins anew");
 });
 
-t.test("OL16: with the gas that the SDK adds, all joined orders of a large account run in a busy block", async (t) => {
+t.test("CL68: with the gas that the SDK adds, all joined orders of a large account run in a busy block", async (t) => {
   const { fixture, series } = openPortfolios(1, { marketLimits: { freeOrderWorkMax: 0 } });
   fixture.open("bob", 1_000);
   const workOf = (name: string) => fixture.query("orderWork", { owner: idOf(name), subaccount: 0 }).work;

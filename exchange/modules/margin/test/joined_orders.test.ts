@@ -63,9 +63,9 @@ t.test("OL14: the orders and quotes of one turn share a signature, whenever thei
   t.match(await sameId, { reason: "orderExists", receipt: { hash: await hashOf(slow) } });
   t.equal(asked.filter((url) => /\/pretrade\b/.test(url)).length, 1);
 
-  await t.test("OL16: encrypted orders share a ciphertext, and each has its own result", (t) => shareCiphertexts(t, venue, market));
-  await t.test("OL16: a call with `join` stores, leaves and resumes alone", (t) => joinByCall(t, venue, market));
-  await t.test("OL16: joined orders bring the gas for their account's size, and a lone one asks for none", (t) => addGas(t, venue));
+  await t.test("CL66: encrypted orders share a ciphertext, and each has its own result", (t) => shareCiphertexts(t, venue, market));
+  await t.test("CL69: a call with `join` stores, leaves and resumes alone", (t) => joinByCall(t, venue, market));
+  await t.test("CL68: joined orders bring the gas for their account's size, and a lone one asks for none", (t) => addGas(t, venue));
 });
 
 async function shareCiphertexts(t, venue, market: number): Promise<void> {
@@ -84,7 +84,7 @@ async function shareCiphertexts(t, venue, market: number): Promise<void> {
 
   const bracket = { market: "BTC-PERP", size: "0.01", price: "49000", stopLoss: "45000", ...FAST };
   const hashes = await Promise.all([1, 2, 3, 4].map(() => hashOf(margin.buy(bracket))));
-  t.equal(new Set(hashes).size, 2, "four stops of 64 gas do not fit beside their entries");
+  t.equal(new Set(hashes).size, 1, "GW20: four stops of 64 gas fit beside their entries");
 
   const { chainId } = await venue.clientOf(1).chain();
   const rpc = createRpc({ baseUrl: venue.net.url, deadlineMs: 30_000 });
@@ -118,7 +118,7 @@ async function addGas(t, venue): Promise<void> {
   gasLimits.clear();
   await Promise.all(Array.from({ length: 16 }, (_, at) => send(101 + at)));
   t.strictSame(reported, [10]);
-  t.strictSame([...gasLimits.values()], [9, 9], "16 orders of 20 gas are halved, and each half has a gas slot");
+  t.strictSame([...gasLimits.values()], [17], "16 orders of 20 gas have one gas slot");
 }
 
 async function joinByCall(t, venue, market: number): Promise<void> {

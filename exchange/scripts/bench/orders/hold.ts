@@ -30,7 +30,12 @@ export async function hold(venue: Venue, { perSecond, seconds }: HoldPlan, say: 
   if (!status.ok) throw new Error("validator 0 does not answer");
   const bots = await Promise.all(
     keys.map(async (key) => {
-      const client = sdk.createClient({ url: [...urls.slice(key.node), ...urls.slice(0, key.node)], chainId, account: key.account });
+      const client = sdk.createClient({
+        url: [...urls.slice(key.node), ...urls.slice(0, key.node)],
+        chainId,
+        account: key.account,
+        joinOrders: false,
+      });
       const fills: Fills = { lots: 0, tradedLots: 0, repeated: 0 };
       return { key, client, fills, firstGrains: await baseGrainsOf(venue, key) };
     }),

@@ -25,7 +25,7 @@ import type { World } from "../world.ts";
 import { reasonOf, toldOf } from "./outcomes.ts";
 
 export function openSdk({ options, random, isSpot, symbol }: Access, world: World): FrontEnd {
-  const client = createClient({ ...options, joinOrders: random.chance(0.3) })
+  const client = createClient({ ...options, join: random.chance(0.7) })
     .use(markets)
     .use(margin);
   const trading = isSpot ? client.markets : client.margin;

@@ -21,7 +21,7 @@ export function openSender(access: Access): FrontEnd {
   );
 }
 
-/** OL16. A caller whose `onSigned` hangs aborts its call. */
+/** CL69. A caller whose `onSigned` hangs aborts its call. */
 async function sendJoined(client: Client, operation: Operation, join: NonNullable<Order["join"]>): Promise<Told> {
   const check: () => unknown = () => sleep(CHECK_MS).then(() => (join === "checkRejects" ? Promise.reject(UNWANTED) : undefined));
   const hanging = join === "onSignedHangs" && { onSigned: () => new Promise(() => undefined), signal: AbortSignal.timeout(HANG_MS) };
@@ -36,7 +36,7 @@ async function sendJoined(client: Client, operation: Operation, join: NonNullabl
 export function openTrader(access: Access): FrontEnd {
   const { url, orderLinks, ...options } = access.options;
   const rpc = createRpc({ baseUrl: url[0] as string, deadlineMs: 5_000, orderLinks });
-  const trader = createTrader({ ...options, rpc, joinOrders: access.random.chance(0.3) });
+  const trader = createTrader({ ...options, rpc, join: access.random.chance(0.7) });
   const frontEnd = frontEndOf(access, async (operation) => toldOfTrade(await trader.send([operation])));
   const take = async (order: Order): Promise<Told> => {
     const { number: id, side, lots: size } = order;

@@ -1,15 +1,19 @@
-/** OL16: sends several calls of `createClient` as one encrypted transaction, and gives each its own `onSigned`, signal and proof. */
+/** CL69: sends several calls of `createClient` as one transaction, and gives each its own `onSigned`, signal and proof. */
 
+import { PART_SLOT } from "../../types/fees/work.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import type { Part } from "../links/joining.ts";
-import type { SealedCall } from "../links/sealed_joining.ts";
+import type { Joinable } from "../joiner.ts";
+import { hasModules, hasOrder, type Part } from "../joining.ts";
 import type { PreparedTransaction } from "../open.ts";
+import type { DraftOptions } from "../sender.ts";
 import { unanswered } from "./failures.ts";
 import type { OperationResult, TransactionOptions } from "./interface.ts";
-import type { SendingOptions, Transactions } from "./send.ts";
 import type { EncodedOperations } from "./transactions.ts";
 
-export interface Member extends SealedCall {
+export type SendingOptions = TransactionOptions & Pick<DraftOptions, "canPart" | "withdrawn">;
+export type SendSingle = (encoded: EncodedOperations, options: SendingOptions) => Promise<OperationResult>;
+
+export interface Member extends Joinable {
   readonly encoded: EncodedOperations;
   readonly options: TransactionOptions;
   /** Ends the call before the others. */
@@ -27,33 +31,35 @@ export interface Member extends SealedCall {
 
 export const ABORTED = { ...unanswered({ type: "aborted" }), type: "notSent" } as const;
 /** Ends a transaction whose calls all have their own result already. */
-const ALL_LEFT = new Error("every call has left its ciphertext");
+const ALL_LEFT = new Error("every call has left its transaction");
 
+/** `withParts`: each call gets an allowance of its own (GW19). */
 export async function sendShared(
-  transactions: Pick<Transactions, "sendEncoded">,
+  send: SendSingle,
   all: readonly Member[],
-  { gasMax }: { readonly gasMax: number | undefined },
+  { canPart, withParts }: Readonly<Record<"canPart" | "withParts", boolean>>,
 ): Promise<OperationResult> {
-  // GW2: an operation that exceeds the allowance fails all later ones. Those of modules could, so they stand last.
-  const members = all.filter(isPresent).sort((left, right) => +hasModules(left) - +hasModules(right));
+  const members = all.filter(isPresent).sort((left, right) => rankOf(left) - rankOf(right));
   if (members.length === 0) return ABORTED;
   const aborting = abortWithAll(members);
   try {
-    return await transactions.sendEncoded(arrange(members), { ...sharedOptionsOf(members), gasMax, signal: aborting.signal });
+    return await send(arrange(members, { withParts }), { ...sharedOptionsOf(members), canPart, signal: aborting.signal });
   } finally {
     aborting.stop();
   }
 }
 
 const isPresent = ({ hasLeft }: Member): boolean => hasLeft !== true;
-const hasModules = ({ encoded }: Member): boolean => encoded.parts.some(({ api }) => api !== undefined);
+/** GW2: an operation that exceeds a shared allowance fails all later ones. So calls stand in the order of how well their work is known. */
+const rankOf = ({ encoded: { slots } }: Member): number => (hasModules(slots) ? 2 : hasOrder(slots) ? 1 : 0);
 
 /** Joins the operations, and notes each call's part. */
-function arrange(members: readonly Member[]): EncodedOperations {
+function arrange(members: readonly Member[], { withParts }: { readonly withParts: boolean }): EncodedOperations {
   const slots: Operation[] = [];
   const parts: EncodedOperations["parts"][number][] = [];
   for (const member of members) {
     const { encoded } = member;
+    if (withParts && slots.length > 0) slots.push(PART_SLOT);
     member.part = { first: slots.length, count: encoded.slots.length };
     parts.push(...encoded.parts.map((part) => ({ ...part, first: part.first + slots.length })));
     slots.push(...encoded.slots);
@@ -66,10 +72,11 @@ function sharedOptionsOf(members: readonly Member[]): SendingOptions {
   const spare = given.flatMap(({ spareSlots }) => spareSlots ?? []);
   const withdrawn = new Set<number>();
   return {
-    sealed: given.some(({ sealed }) => sealed === true) || undefined,
+    // Calls with `sealed: false` share only with each other.
+    sealed: given.find(({ sealed }) => sealed !== undefined)?.sealed,
     prove: given.some(({ prove }) => prove !== false),
     spareSlots: spare.length === 0 ? undefined : spare.reduce((sum, count) => sum + count),
-    onSigned: given.some(({ join }) => join !== undefined) ? createSignedHandler(members, withdrawn) : undefined,
+    onSigned: given.some(({ join, signal }) => join || signal) ? createSignedHandler(members, withdrawn) : undefined,
     withdrawn,
     onFollowed(whole) {
       for (const member of members) member.whole = whole;
@@ -119,7 +126,7 @@ function createSignedHandler(members: readonly Member[], withdrawn: Set<number>)
 function check(member: Member): Promise<boolean>[] {
   let result: unknown;
   const checking = leaveOnError([member], () => {
-    result = member.options.join?.check?.();
+    result = (member.options.join || undefined)?.check?.();
     return untilAborted(member, result);
   });
   return result === undefined ? [] : [checking];

@@ -1,0 +1,141 @@
+/** Calls that wait together, against a real validator. */
+
+import { join } from "node:path";
+import t from "tap";
+import {
+  accountFromSeed,
+  createClient,
+  createLightClient,
+  createRpc,
+  generateSeed,
+  reserve,
+  verifyReservation,
+} from "../../client/index.ts";
+import { PROJECT_ROOT } from "../../command/paths.ts";
+import { withRevision } from "../../crypto/planned_revision.ts";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import { FEE_ASSET } from "../../testnet/network/parameters.ts";
+import { application } from "../support/burner_application.ts";
+import { startShopChain } from "../support/shop_chain.ts";
+
+t.setTimeout(300_000);
+
+async function startChain(t, revision) {
+  const { plan } = withRevision({ plan: { name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(application)] } }, revision);
+  const { chainId, accounts, node } = await startShopChain(t, { plan }, join(PROJECT_ROOT, "test", "support", "burner_application.ts"));
+  const options = { url: node.rpcUrl, chainId, account: accounts[0], deadlineMs: 120_000, requestDeadlineMs: 60_000 };
+  return { chainId, node, bob: accounts[1], clientOf: (more = {}) => createClient({ ...options, ...more }).use(application) };
+}
+
+const { chainId, node, bob, clientOf } = await startChain(t, 5);
+const newAccount = () => accountFromSeed(generateSeed());
+const times = (count, call) => Promise.all(Array.from({ length: count }, (_, at) => call(at)));
+const hashCountOf = (receipts) => new Set(receipts.map(({ hash }) => hash)).size;
+const TO_BOB = { to: bob.id, amount: 1n };
+
+for (const sealed of [true, false])
+  t.test(`CL66, CL69: payments share a transaction, and each has its own proven result (sealed: ${sealed})`, async (t) => {
+    const client = clientOf();
+    const to = newAccount().id;
+    await client.pay({ to, amount: 1n, open: true });
+    const amounts = [5n, 10n ** 30n, 5n];
+    const [first, failed, equal] = await times(3, (at) =>
+      client.pay({ to, amount: amounts[at], open: true, sealed }).catch((error) => error),
+    );
+    t.match([first, failed, equal], [{ proven: "result" }, { type: "executed", reason: "insufficientFunds" }, { proven: "result" }]);
+    t.equal(hashCountOf([first, failed.receipt, equal]), 1);
+    const receipts = await times(70, () => client.pay({ to, amount: 1n, sealed }));
+    t.same([hashCountOf(receipts), (await client.balance({ account: to })).units], [2, 81n]);
+
+    const light = createLightClient({ rpc: createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }), chainId });
+    const { codes } = (await light.receipt(equal.hash)).value;
+    const transferCodeOf = ({ part }) => codes.operationCodes[part.first + part.count - 1];
+    t.same([transferCodeOf(equal) === 0, transferCodeOf(failed.receipt) === 0], [true, false], "a third party proves one by its part");
+  });
+
+t.test("CL66: `join: false`, `joinOrders: false`, `onSigned` and a fixed fee give a call its own transaction", async (t) => {
+  const cases = [
+    [{ join: false }, {}],
+    [{ joinOrders: false }, {}],
+    [{ fee: 100n }, {}],
+    [{}, { join: false }],
+    [{}, { onSigned() {} }],
+  ];
+  for (const [ofClient, ofCall] of cases) {
+    const client = clientOf(ofClient);
+    const receipts = await times(2, () => client.pay({ ...TO_BOB, prove: false, ...ofCall }));
+    t.same([hashCountOf(receipts), receipts[0].part], [2, undefined]);
+  }
+  await t.rejects(clientOf().pay({ ...TO_BOB, join: "no" }), { reason: "badInput" });
+});
+
+t.test("CL66: a reservation among other calls is still the first operation of its transaction", async (t) => {
+  const client = clientOf();
+  const hold = (amount) => client.send([reserve({ to: bob.id, asset: FEE_ASSET, amount, timeToLiveMs: 600_000 })], { sealed: false });
+  const [, , { hash }] = await Promise.all([client.pay({ ...TO_BOB, sealed: false }), hold(7n), hold(8n)]);
+  t.match(await verifyReservation(clientOf({ account: bob }), { hash }), { amount: 8n });
+});
+
+t.test("CL68: an application's operations share a ciphertext, and one that runs out of work changes no other", async (t) => {
+  const { burner } = clientOf();
+  const inputs = [
+    { id: 1, work: 1_070 },
+    { id: 2, work: 5_000 },
+    { id: 0, work: 0 },
+  ];
+  const results = await times(30, (at) => burner.burn(inputs[at % 3]));
+  t.same(
+    results.map(({ results: [name] }) => name),
+    await times(30, (at) => ["ok", "workExceeded", "zero"][at % 3]),
+  );
+  t.equal(hashCountOf(results), 2, "CL49: and none was sent again");
+  t.match(await burner.counts.prove({ id: 1 }), { value: { count: 10 } });
+});
+
+t.test("CL68, GW12: of open calls, only the one that ran out of work is sent again", async (t) => {
+  const { burner } = clientOf();
+  const results = await times(3, (at) => burner.burn({ id: 3, work: at === 1 ? 5_000 : 0 }, { sealed: false, prove: at === 0 }));
+  t.same([results.map(({ ok }) => ok), hashCountOf(results)], [[true, true, true], 2]);
+  t.match(await burner.counts.prove({ id: 3 }), { value: { count: 3 } });
+});
+
+t.test("CL69: after a lost response, each call's retry gives its own result, and nothing is paid twice", async (t) => {
+  const stopping = new AbortController();
+  const losing = async (address, init) => {
+    const response = await fetch(address, init);
+    if (init.method === "POST") stopping.abort();
+    return response;
+  };
+  const client = clientOf({ fetch: losing });
+  const to = newAccount().id;
+  const errors = await times(3, (at) =>
+    client.pay({ to, open: true, amount: at === 1 ? 10n ** 30n : 1n, signal: stopping.signal }).catch((error) => error),
+  );
+  t.match(errors, [{ type: "unfinished" }, { type: "unfinished" }, { type: "unfinished" }]);
+  const retried = await Promise.all(errors.map((error) => error.retry().catch((each) => each)));
+  t.match(retried, [{ ok: true }, { reason: "insufficientFunds" }, { ok: true }]);
+  t.match(await clientOf().resume(structuredClone(errors[2].transaction)), { ok: true }, "also in another program");
+  t.equal((await client.balance({ account: to })).units, 2n);
+});
+
+t.test("CL69: a call that is aborted before it is signed is not paid, and its neighbours are", async (t) => {
+  const client = clientOf();
+  const to = newAccount().id;
+  const stopping = new AbortController();
+  const pay = (amount, signal) => client.pay({ to, open: true, amount, signal }).catch((error) => error);
+  const calls = Promise.all([pay(1n), pay(10n, stopping.signal), pay(100n)]);
+  await client.chain();
+  setImmediate(() => setImmediate(() => stopping.abort()));
+  t.match(await calls, [{ ok: true }, { type: "notSent" }, { ok: true }]);
+  t.equal((await client.balance({ account: to })).units, 101n);
+});
+
+t.test("CL68: before revision 5 payments share a transaction, and an application's operations do not", async (t) => {
+  const earlier = await startChain(t, 4);
+  const client = earlier.clientOf();
+  for (const round of ["before the client knows the chain", "afterwards"]) {
+    const results = await times(3, (at) => client.burner.burn({ id: 1, work: at === 0 ? 5_000 : 1_070 }, { prove: false }));
+    t.same([results.map(({ ok }) => ok), hashCountOf(results)], [[false, true, true], 3], round);
+  }
+  t.equal(hashCountOf(await times(3, () => client.pay({ to: earlier.bob.id, amount: 1n }))), 1);
+});

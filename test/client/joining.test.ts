@@ -1,0 +1,139 @@
+/** Which calls share a transaction, and when it leaves. Timers are replaced, so that no test waits or measures. */
+
+import { setImmediate as turnEnd } from "node:timers/promises";
+import t from "tap";
+import { createJoiner } from "../../client/joiner.ts";
+import { canShare, createCallJoiner, isJoining, joinedSizeOf, sizeClassOf, statusOfPart } from "../../client/joining.ts";
+import { linked, pend, transfer } from "../../client/operations.ts";
+import { cancelOrder, placeOrder } from "../../exchange/client/market_operations.ts";
+import { gasSlot, PART_SLOT, PART_WEIGHT } from "../../types/fees/work.ts";
+import { encodeLongOperation } from "../../types/modules/long_operation.ts";
+
+const ORDER = placeOrder({ market: 1, side: "buy", price: 1, size: 1, id: 1 });
+const PAYMENT = { to: "0".repeat(64), asset: 0, amount: 1n };
+const PAY = transfer(PAYMENT);
+const [LONG] = encodeLongOperation({ module: 200, operation: 0, payload: new Uint8Array(4) });
+
+function openJoiner(t, create = createCallJoiner, verdict = (_calls, _how) => undefined) {
+  const sent = [];
+  const timers = [];
+  t.capture(performance, "now", () => 1_000);
+  t.capture(globalThis, "setTimeout", (act, ms) => void timers.push({ act, ms }) ?? 1);
+  const join = create((calls, how) => {
+    const { promise, resolve } = Promise.withResolvers();
+    const reason = verdict(calls, how);
+    if (reason !== undefined) return Promise.resolve({ type: "notSent", reason });
+    sent.push({ names: calls.map(({ name }) => name), end: () => resolve({ type: "executed" }) });
+    return promise;
+  });
+  async function inOwnTurn(name, more = {}) {
+    void join({ name, size: 1, ...more });
+    await turnEnd();
+  }
+  return {
+    join: (name, more = {}) => join({ name, size: 1, ...more }),
+    inOwnTurn,
+    names: () => sent.map(({ names }) => names),
+    sent,
+    timers,
+  };
+}
+
+t.test("CL67: a lone call leaves in its turn, and those behind two pending transactions leave together after 50 ms", async (t) => {
+  const { inOwnTurn, names, timers } = openJoiner(t);
+  for (const name of "ab") await inOwnTurn(name);
+  t.strictSame([names(), timers], [[["a"], ["b"]], []]);
+  for (const name of "cd") await inOwnTurn(name);
+  t.strictSame([names().length, timers.map(({ ms }) => ms)], [2, [50]]);
+  timers[0].act();
+  await inOwnTurn("full", { size: 63 });
+  await inOwnTurn("prompt", { isPrompt: true });
+  t.strictSame(names().slice(2), [["c", "d"], ["full"], ["prompt"]]);
+});
+
+t.test("CL67: a result ends the wait, and nothing passes the bound on what is under way", async (t) => {
+  const { inOwnTurn, names, sent } = openJoiner(t, (send) => createJoiner({ sizeMax: 2, underWayMax: 2, send }));
+  for (const name of "abcde") await inOwnTurn(name);
+  t.strictSame(names(), [["a"], ["b"]]);
+  sent[0].end();
+  await turnEnd();
+  await turnEnd();
+  t.strictSame(names().slice(2), [["c", "d"]]);
+});
+
+t.test("CL67: a transaction has at most 63 slots, and a group is never parted", async (t) => {
+  const { join, names } = openJoiner(t);
+  const group = {};
+  void Promise.all([join("a", { size: 61 }), join("entry", { group }), join("b"), join("stop", { group, size: 2 })]);
+  await turnEnd();
+  t.strictSame(names(), [["a"], ["entry", "stop", "b"]]);
+  const size = joinedSizeOf({ slots: [LONG], declaredGas: 128 });
+  t.equal(Math.floor(63 / size), 15, "or 2,048 gas");
+});
+
+t.test("CL67: too much gas halves a transaction, and any other failure ends all its calls at once", async (t) => {
+  const { join, names } = openJoiner(t, undefined, ({ length }, { canPart }) => (canPart && length > 2 ? "tooManyOperations" : undefined));
+  const group = {};
+  for (const name of "abcdefg") void join(name, name > "d" ? { group } : {});
+  await turnEnd();
+  t.strictSame(names().sort(), [["a", "b"], ["c"], ["d"], ["e", "f", "g"]]);
+
+  for (const reason of ["unanswered", "waitedTooLong"]) {
+    let attempts = 0;
+    const failing = createCallJoiner(async () => ({ type: "notSent", reason, attempt: ++attempts }));
+    t.match(await Promise.all([failing({ size: 1 }), failing({ size: 1 })]), [{ attempt: 1 }, { attempt: 1 }], reason);
+  }
+});
+
+t.test("CL66: what could fail its neighbours, or lose something among them, is not joined", async (t) => {
+  const amendment = linked([cancelOrder({ market: 1, id: 1 }), ORDER]);
+  const cases = [
+    ["a payment", [PAY], true, true],
+    ["orders", [ORDER, ORDER], true, true],
+    ["a module's operations, all or none", linked([LONG, LONG]), true, true],
+    ["an amendment", amendment, true, false],
+    ["a module's operations, each alone", [LONG, LONG], false, false],
+    ["an open chain", amendment.slice(0, 1), false, false],
+    ["a cancel", [cancelOrder({ market: 1, id: 1 })], false, false],
+    ["a pending transfer", [pend(PAYMENT)], false, false],
+    ["payments that may need gas", [PAY, PAY, PAY, PAY], false, false],
+    ["a gas slot", [PAY, gasSlot(5)], false, false],
+    ["a field out of range", [{ ...ORDER, asset: -1 }], false, false],
+    ["nothing", [], false, false],
+  ];
+  for (const [name, slots, ...expected] of cases)
+    t.strictSame(
+      [true, false].map((isSealed) => canShare({ slots }, { isSealed, isAsked: false })),
+      expected,
+      name,
+    );
+  const options = [{}, { join: false }, { joinOrders: false }, { fee: 20n }, { fee: 20n, joinOrders: true }];
+  t.strictSame(options.map(isJoining), [true, false, false, false, true]);
+});
+
+t.test("CL68: joined calls get the size class of their gas, and part where the chain would not run them safely", async (t) => {
+  const [earlier, latest] = [{ weights: [] }, { weights: [PART_WEIGHT] }];
+  const classOf = (slots, quote, isSealed = true) => sizeClassOf(slots, quote, { isSealed, canPart: true });
+  const classesAt = (quote) => [256, 257, 1_025, 2_048, 2_049].map((gas) => classOf([gasSlot(gas)], quote));
+  t.strictSame(classesAt(latest), [0, 1, 3, 3, undefined]);
+  t.strictSame(classesAt(earlier), [0, undefined, undefined, undefined, undefined]);
+  t.strictSame(
+    [latest, earlier, undefined].map((quote) => classOf([PAY, PART_SLOT, PAY], quote, false)),
+    [0, undefined, undefined],
+  );
+});
+
+t.test("CL69: each call gets the status of its own slots", async (t) => {
+  const failed = { code: 101, codeName: "operationsFailed" };
+  const status = { ...failed, operationCodes: [0, 7, 8], operationCodeNames: ["ok", "a", "b"], advice: "for a" };
+  t.strictSame(
+    [0, 1, 2].map((first) => statusOfPart(status, { first, count: 1 })),
+    [
+      { code: 0, codeName: "ok", operationCodes: [0], operationCodeNames: ["ok"] },
+      { ...failed, operationCodes: [7], operationCodeNames: ["a"], advice: "for a" },
+      { ...failed, operationCodes: [8], operationCodeNames: ["b"] },
+    ],
+  );
+  const full = { code: 120, codeName: "blockFull", operationCodes: [], operationCodeNames: [] };
+  t.strictSame(statusOfPart(full, { first: 1, count: 1 }), full, "GW15: what did not run fails for all");
+});
