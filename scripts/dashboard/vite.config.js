@@ -199,12 +199,23 @@ const withoutUnusedMethods = {
       return code
         .replace("createShares(single.resume)", "{ resume: single.resume, resultOf: (given, follow) => follow(given) }")
         .replace(/createJoinedCalls\(\{.*\}\)/, "single.send");
+    // A person's calls come after pauses, so only orders use what is remembered (CL65).
+    if (id.endsWith("/client/sender.ts"))
+      return code
+        .replace(/const isCounted = .*;/, "const isCounted = isOrder;")
+        .replace(/const sharesGas = .*;/, "const sharesGas = false;")
+        .replace("debitOf(operations, genesis.parameters)", "0n")
+        .replace("quotesParts(quote)", "false");
+    if (id.endsWith("/client/sender_state.ts")) return code.replace(/^ {4}recallIfBusy\(asset\) \{\n( {6}.*\n)+ {4}\},\n/m, "");
     if (id.endsWith("/client/joining.ts")) return code.replace("if (canPart !== true) return bySlots;", "return bySlots;");
     if (id.endsWith("/client/modules/turns.ts")) return code.replace("session === undefined || !isJoining(session.options)", "true");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
     return code
-      .replace(/^ {4}(pay|balance|deposits|cold|revive|barrier|watch|faucet): .*\n|^ {2}const barrier = .*\n/gm, "")
-      .replace(/createSession\(options, .*\);/, "createSession(options);")
+      .replace(
+        /^ {4}(pay|balance|deposits|cold|revive|barrier|watch|faucet): .*\n|^ {2}const (barrier|beforeProof|byTransaction)\b.*\n/gm,
+        "",
+      )
+      .replace("createSession(options, beforeProof)", "createSession(options)")
       .replace(", paidUntilMs: createPayeeMemory()", "");
   },
 };
