@@ -50,7 +50,7 @@ const SEEDS: Readonly<Record<string, number>> = {
   "sealed-order-takes-next-nonce": 5,
   "ccxt-invites-repeated-order": 5,
   "aborted-payment-is-paid": 1,
-  "joined-payments-are-sent-again": 1,
+  "joined-payments-are-sent-again": 21,
 };
 const TRIES = 25;
 const DEADLINE_MS = 550_000;
