@@ -72,7 +72,9 @@ export function withOwnNode({ ownNode, signer, options }: Session, byTransaction
   if (ownNode === undefined) return byTransaction;
   return async (signal = new AbortController().signal) => {
     for (const endMs = performance.now() + options.deadlineMs; ; await pause(RETRY_MS, signal)) {
-      const outcome = (await ownNode.ask(OWN_BARRIER, undefined, signal)) as BarrierOutcome | undefined;
+      // A new request would begin a new round, which a node that lags would miss again.
+      const waitMs = signer === undefined ? Math.max(0, endMs - performance.now()) : undefined;
+      const outcome = (await ownNode.ask(OWN_BARRIER, waitMs, signal)) as BarrierOutcome | undefined;
       if (typeof outcome === "number") return { ok: true, height: outcome };
       if (signal.aborted) return unanswered({ type: "aborted" });
       if (signer !== undefined) return byTransaction(signal);

@@ -6,8 +6,8 @@ import type { BarrierOutcome } from "../../types/rpc/barrier.ts";
 import type { InputQueue } from "./input_queue.ts";
 
 export interface Barriers {
-  /** Resolves within `WAIT_MS`, and never rejects. */
-  readonly wait: () => Promise<BarrierOutcome>;
+  /** Resolves within `waitMs`, and never rejects. */
+  readonly wait: (waitMs?: number) => Promise<BarrierOutcome>;
   noteEnded(ended: BarrierEnded): void;
   /** Ends all waits. */
   stop(): void;
@@ -23,10 +23,10 @@ export function createBarriers(inputs: Pick<InputQueue, "submit">): Barriers {
   let lastId = randomInt(2 ** 47);
 
   return {
-    wait: () =>
+    wait: (waitMs = WAIT_MS) =>
       new Promise((resolve) => {
         const id = ++lastId;
-        const timer = setTimeout(finish, WAIT_MS, "noQuorum");
+        const timer = setTimeout(finish, waitMs, "noQuorum");
         function finish(outcome: BarrierOutcome): void {
           clearTimeout(timer);
           waiting.delete(id);

@@ -83,8 +83,10 @@ function respond({ barriers, consensus, epochContext, outbox }: Context, request
   }
 }
 
+/** Every response is later than the round's start, so the lowest counts. With the latest, a node that lags steadily would never catch up. */
 function noteResponse({ round }: Barriers, from: ValidatorIndex, { epoch, id, height }: BarrierResponse): void {
-  if (round?.id === id && round.epoch === epoch) round.heights.set(from, height);
+  if (round?.id !== id || round.epoch !== epoch) return;
+  if (height < (round.heights.get(from) ?? Number.POSITIVE_INFINITY)) round.heights.set(from, height);
 }
 
 /** After its closing block, an epoch's validators know nothing of the newest blocks. Below a checkpoint their keys may be retired (E25). */

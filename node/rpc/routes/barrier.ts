@@ -2,7 +2,7 @@
 
 import { barrierRoute } from "../../../types/rpc/barrier.ts";
 import type { NodeCore } from "../core.ts";
-import { failureResponse, type RpcFailure } from "../http/errors.ts";
+import { busy, failureResponse, type RpcFailure } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 
 const FAILURES = {
@@ -20,10 +20,17 @@ const FAILURES = {
   },
 } as const satisfies Record<string, Omit<RpcFailure, "code">>;
 
-export const serveBarrier = (core: Pick<NodeCore, "barrier">): ServedRoute =>
-  serve(barrierRoute, async (_, context) => {
-    const outcome = await core.barrier();
+/** A quarter of the server's requests, so that a validator that is cut off still serves the other routes. */
+export const WAITING_BARRIERS_MAX = 512;
+
+export function serveBarrier(core: Pick<NodeCore, "barrier">): ServedRoute {
+  let waiting = 0;
+  return serve(barrierRoute, async (_, context) => {
+    if (waiting >= WAITING_BARRIERS_MAX) return failureResponse(busy("too many requests wait for a barrier"));
+    waiting++;
+    const outcome = await core.barrier().finally(() => waiting--);
     if (typeof outcome === "string") return failureResponse({ ...FAILURES[outcome], code: outcome });
     context.header("cache-control", "no-store");
     return { height: outcome };
   });
+}

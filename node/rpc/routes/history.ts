@@ -13,7 +13,8 @@ import { declarationsOf } from "../../modules/declarations.ts";
 import { ask } from "../../threads/ask.ts";
 import type { NodeCore, StoredBlock } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
-import { type ServedRoute, serve } from "../http/serve.ts";
+import type { ServedRoute } from "../http/serve.ts";
+import { serveStored } from "../http/serve_stored.ts";
 import { nameResults } from "../modules/results.ts";
 
 /** Operations shown of one transaction, which may have 1,024. */
@@ -22,7 +23,7 @@ const HISTORY_OPERATIONS_MAX = 64;
 const SLICE = 8;
 
 export const historyRoutes = (core: NodeCore): ServedRoute[] => [
-  serve(historyRoute, async ({ id: account, before, count }) => {
+  serveStored(core, historyRoute, async ({ id: account, before, count }) => {
     const { history, contents } = core;
     if (history === undefined || contents === undefined) {
       const advice = 'ask another node; its operator may have switched it off ("rpc.history" of the configuration)';

@@ -62,6 +62,19 @@ t.test("CL75: a validator that lags waits for the blocks, and one that is cut of
   }
 });
 
+t.test("CL75: a later response does not raise the height that a lagging validator waits for", async (t) => {
+  const { cluster, begin } = startCluster();
+  cluster.filter = ({ kind }) => kind !== "barrierResponse";
+  const heightAfter = begin(0);
+  const respond = (node, height) =>
+    cluster.inject(cluster.nodes[0], { type: "barrierResponse", from: cluster.senderOf(cluster.nodes[node]), epoch: 0, id: 1, height });
+  respond(1, 1);
+  respond(1, 50);
+  t.equal(heightAfter(20), "waits");
+  respond(2, 1);
+  t.equal(heightAfter(0), 1);
+});
+
 t.test("CL75: a huge height does not count, nor does a response that is relayed, or of another id or epoch", async (t) => {
   const { cluster, begin } = startCluster();
   cluster.filter = ({ from, kind }) => from < 2 || kind !== "barrierResponse";
