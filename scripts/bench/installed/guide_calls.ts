@@ -11,6 +11,7 @@ export const AT_ONCE = 64;
 export type User = Awaited<ReturnType<typeof startChain>>[number];
 type Sdk = Workspace["sdk"];
 
+const FIRST_CALLS_AT_ONCE = 8;
 const URL = "https://example.org";
 const newName = (): string => `n${randomBytes(8).toString("hex")}`;
 const newAccount = (): string => randomBytes(32).toString("hex");
@@ -26,22 +27,27 @@ export async function startChain(workspace: Workspace) {
   await first.namespace.open({ name: "log" });
   await Promise.all([first.namespace.send("log", "first"), succeeded(first.names.claim({ name: "ada", url: URL }))]);
   const [{ chainId }, { asset }] = await Promise.all([first.chain(), first.asset("USD")]);
-  return Promise.all(
-    clients.map(async (client, index) => {
-      const payee = clients[index + 1] ?? first;
-      const toNext = { to: payee.account, asset, amount: 1n };
-      const paid = await client.pay({ ...toNext, sealed: false });
-      const light = sdk.createLightClient({ rpc: sdk.createRpc({ baseUrl: url, deadlineMs: 30_000 }), chainId });
-      return {
-        client,
-        payee,
-        toNext,
-        paid,
-        light,
-        newClient: () => sdk.createClient({ url, chainId, account: sdk.testnetAccount(index) }),
-      };
-    }),
-  );
+  async function userOf(client: typeof first, index: number) {
+    const payee = clients[index + 1] ?? first;
+    const toNext = { to: payee.account, asset, amount: 1n };
+    const paid = await client.pay({ ...toNext, sealed: false });
+    const light = sdk.createLightClient({ rpc: sdk.createRpc({ baseUrl: url, deadlineMs: 30_000 }), chainId });
+    return {
+      client,
+      payee,
+      toNext,
+      paid,
+      light,
+      newClient: () => sdk.createClient({ url, chainId, account: sdk.testnetAccount(index) }),
+    };
+  }
+  // A client's first call is its slowest, and all of them at once can miss their deadlines on a busy machine.
+  const users: Awaited<ReturnType<typeof userOf>>[] = [];
+  while (users.length < AT_ONCE) {
+    const from = users.length;
+    users.push(...(await Promise.all(clients.slice(from, from + FIRST_CALLS_AT_ONCE).map((client, at) => userOf(client, from + at)))));
+  }
+  return users;
 }
 
 /** What `grow` adds for one key. */
