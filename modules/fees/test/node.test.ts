@@ -44,7 +44,8 @@ t.test("FE3, FE17, FE18: a payment that prices have outrun is signed again, and 
   const before = await balanceOf(account);
   let versions = 0;
   const onSigned = () => versions++ === 0 && burst(24);
-  await createNativeClient({ url, account }).pay({ ...payment, sealed: false, onSigned });
+  // A signer whose key the SDK does not hold adds a random amount to its offer (CL20).
+  await createNativeClient({ url, account: account.seed }).pay({ ...payment, sealed: false, onSigned });
   const fee = before - (await balanceOf(account)) - 1_000_000n;
   t.ok(versions > 1, "it was signed again");
   t.ok(fee > 5n && fee <= 5n * 1_024n, `it paid ${fee}, more than the floors`);
