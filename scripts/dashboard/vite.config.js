@@ -80,7 +80,7 @@ const withoutDescriptions = {
       return undefined;
     return code
       .replace(/\.(describe|named)\(\s*("[^"\\]*"|'[^'\\]*'),?\s*\)/g, "")
-      .replace(/\b(summary|advice|error|notFound|busy): "[^"\\]*"/g, '$1: ""');
+      .replace(/\b(summary|description|advice|error|notFound|busy): "[^"\\]*"/g, '$1: ""');
   },
 };
 
@@ -106,18 +106,21 @@ const withoutUnusedFiles = {
       : undefined,
 };
 
-/** The page has its own words for the errors of margin and the markets (LG14), and sends no operation of the other three modules. A
- *  declaration's hash does not cover the hints. */
+const stripped = (errors) => errors.replace(/^( +\w+):\s+["`](.*\+\n)*.*["`],$/gm, '$1: "Not shown.",');
+const withoutErrorHints = (declaration) => declaration.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, stripped);
+
+/** The page has its own words for the errors of margin and the markets (LG14), and sends no plan and no operation of the other four
+ *  modules. A declaration's hash does not cover the hints. */
 const withoutHints = {
   name: "without-advice",
   enforce: "pre",
   transform(code, id) {
-    const stripped = (errors) => errors.replace(/^( +\w+):\s+["`](.*\+\n)*.*["`],$/gm, '$1: "Not shown.",');
     if (id.endsWith("/modules/margin/wire/errors.ts")) return stripped(code);
     if (id.endsWith("/client/markets/context.ts"))
       return code.replace(/\.\.\.MARKET_CODE_DESCRIPTIONS\[.*?\]/, 'meaning: name, advice: "Not shown."');
-    if (!/\/(types\/venue\/venue|modules\/(oracles|options)\/api)\.ts$/.test(id)) return undefined;
-    return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, stripped);
+    if (id.endsWith("/types/modules/result_codes.ts")) return code.replace(/^export const PLAN_HINTS.*\n( {2}.*\n)+/m, stripped);
+    if (!/\/(types\/(venue\/venue|assets\/symbols)|modules\/(oracles|options)\/api)\.ts$/.test(id)) return undefined;
+    return withoutErrorHints(code);
   },
 };
 
@@ -193,6 +196,7 @@ const withoutUnusedMethods = {
       return code
         .replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "")
         .replace(/^ {6}(async )?retire\b.*\n( {7}.*\n)+ {6}\},\n/m, "");
+    if (id.endsWith("/types/rent/rent.ts")) return withoutErrorHints(code);
     if (id.endsWith("/client/rpc.ts"))
       return code.replace(/^ {4}(forecast|submitBundle|bundle|builder): .*\n(( {6}.*\n)+ {4}\},\n)?/gm, "");
     if (id.endsWith("/client/modules/send.ts"))
@@ -253,7 +257,7 @@ const TRADING_PARTS = {
 /** The small files with which the worker checks tables, terms and fees, for the same reason. */
 const TABLE_PROOFS = {
   name: "table-proofs",
-  test: /\/(client\/(genesis_catalog|terms_proof|floor_proof|modules\/(failures|served_declaration|table_proof))|crypto\/table_proof|types\/(assets\/symbols|fees\/fees|markets\/terms_proof|modules\/(table_layout|versions)))\.ts$/,
+  test: /\/(client\/(genesis_catalog|terms_proof|floor_proof|modules\/(failures|own_opening|served_declaration|table_proof))|crypto\/table_proof|types\/(assets\/symbols|fees\/(fees|prices)|markets\/terms_proof|rpc\/order_link|revision(s|_\d+_changes)|modules\/(table_layout|versions)))\.ts$/,
 };
 
 /** `folder` has the page's `main.ts` and `worker.ts`, and is relative to this file. */
