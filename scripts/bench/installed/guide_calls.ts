@@ -11,7 +11,8 @@ export const AT_ONCE = 64;
 export type User = Awaited<ReturnType<typeof startChain>>[number];
 type Sdk = Workspace["sdk"];
 
-const FIRST_CALLS_AT_ONCE = 8;
+const FEW = 8;
+const SEED_FILE = "alice.seed";
 const URL = "https://example.org";
 const newName = (): string => `n${randomBytes(8).toString("hex")}`;
 const newAccount = (): string => randomBytes(32).toString("hex");
@@ -22,6 +23,7 @@ export async function startChain(workspace: Workspace) {
   const { sdk, url, sealstone } = workspace;
   const application = await initApplication(workspace);
   await sealstone("testnet up --application app/names.ts --module namespaces --load 0");
+  await sealstone(`account create --out ${SEED_FILE}`);
   const clients = (await clientsOf(workspace, AT_ONCE)).map((client) => client.use(application).use(sdk.namespace));
   const first = clients[0] as (typeof clients)[number];
   await first.namespace.open({ name: "log" });
@@ -41,13 +43,15 @@ export async function startChain(workspace: Workspace) {
       newClient: () => sdk.createClient({ url, chainId, account: sdk.testnetAccount(index) }),
     };
   }
-  // A client's first call is its slowest, and all of them at once can miss their deadlines on a busy machine.
-  const users: Awaited<ReturnType<typeof userOf>>[] = [];
-  while (users.length < AT_ONCE) {
-    const from = users.length;
-    users.push(...(await Promise.all(clients.slice(from, from + FIRST_CALLS_AT_ONCE).map((client, at) => userOf(client, from + at)))));
-  }
-  return users;
+  return fewAtOnce(clients, userOf);
+}
+
+/** For the work that prepares a chain. All of it at once could miss its deadlines on a busy machine. */
+export async function fewAtOnce<Item, Result>(items: readonly Item[], work: (item: Item, index: number) => Promise<Result>) {
+  const results: Result[] = [];
+  for (let from = 0; from < items.length; from += FEW)
+    results.push(...(await Promise.all(items.slice(from, from + FEW).map((item, at) => work(item, from + at)))));
+  return results;
 }
 
 /** What `grow` adds for one key. */
@@ -107,7 +111,7 @@ export const COMMANDS: Readonly<Record<string, (from: number) => string>> = {
   "pay --sealed --prove": (from) => `pay 1 USD --from ${from} --to ${(from + 1) % AT_ONCE} --sealed --prove`,
   "account create": () => `account create --out ${newName()}.seed`,
   "account balance": (from) => `account balance ${from}`,
-  "account faucet": (from) => `account faucet --from ${from}`,
+  "account faucet": () => `account faucet --seed-file ${SEED_FILE}`,
   "module list": () => "module list",
   "module names claim": (from) => `module names claim --name ${newName()} --url ${URL} --from ${from}`,
   "module names entries --prove": () => "module names entries --name ada --prove",

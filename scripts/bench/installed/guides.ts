@@ -10,7 +10,7 @@ import type { Checkout } from "../checkout.ts";
 import { medianOf } from "../harness.ts";
 import { type Figure, figure, linesOf, numberOf, type Section } from "../report.ts";
 import { readThreadTimes } from "../thread_times.ts";
-import { AT_ONCE, COMMANDS, callsOf, GROWTH, grow, startChain, type User } from "./guide_calls.ts";
+import { AT_ONCE, COMMANDS, callsOf, fewAtOnce, GROWTH, grow, startChain, type User } from "./guide_calls.ts";
 import { msOf } from "./load.ts";
 import { type Context, openWorkspace, processorMsOf, type Workspace } from "./workspace.ts";
 
@@ -29,7 +29,7 @@ export async function measureGuides(installed: Checkout, context: Context): Prom
   context.say(`adding ${sizes.join(", ")}`);
   for (let round = 0; round < rounds; round++) {
     context.signal.throwIfAborted();
-    await Promise.all(users.map((user) => grow(user, workspace.sdk)));
+    await fewAtOnce(users, (user) => grow(user, workspace.sdk));
   }
   return [...sections, ...(await measureChain(`a chain with ${sizes.join(", ")}`, { workspace, users }, context))];
 }
