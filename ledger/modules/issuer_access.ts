@@ -9,6 +9,7 @@ import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ACCOUNT, ACCOUNT_FLAG_CAPPED, ACCOUNT_FLAG_ISSUER } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
+import type { DeclaredModules } from "./callbacks.ts";
 import type { Frame } from "./frame.ts";
 
 interface IssuerChange {
@@ -26,31 +27,42 @@ export interface IssuerAccess {
   setCapped(asset: number, cap: { readonly isCapped: boolean }): void;
 }
 
+/** The callbacks `issuerListener` of a declared module. They run as part of the operation that has replaced the issuer. */
+export interface IssuerListener {
+  afterReplace(asset: number): void;
+}
+
+type Runtime = Pick<DeclaredModules, "calleeOf"> & { readonly frame: Frame };
+
 const REPLACE_WORK = 8;
 
-export const issuerAccessOf = (state: LedgerState, frame: Frame): IssuerAccess => ({
+export const issuerAccessOf = (state: LedgerState, runtime: Runtime): IssuerAccess => ({
   issuerOf(asset) {
-    frame.spend(1);
+    runtime.frame.spend(1);
     if (!state.assets.has(asset)) return undefined;
     const { issuer } = state.assets.describe(asset);
     return { issuer, isFounder: state.options.genesis.assets.some((each) => each.issuer === issuer) };
   },
   replace(change) {
-    frame.spendToWrite(REPLACE_WORK);
+    runtime.frame.spendToWrite(REPLACE_WORK);
+    let outcome: ReturnType<IssuerAccess["replace"]>;
     try {
-      return replaceIssuer(state, change);
+      outcome = replaceIssuer(state, change);
     } catch (error) {
-      return frame.halt(error);
+      return runtime.frame.halt(error);
     }
+    const listener = outcome === "ok" ? runtime.calleeOf<IssuerListener>("issuerListener") : undefined;
+    listener?.run(() => listener.callbacks.afterReplace(change.asset));
+    return outcome;
   },
   canCap(asset) {
-    frame.spend(1);
+    runtime.frame.spend(1);
     const slot = issuerSlotOf(state, asset);
     const pending = readAmount(state.accounts.table.words(slot), recordOffset(slot) + ACCOUNT.debitsPending);
     return pending === 0n && asset !== state.options.genesis.parameters.feeAsset;
   },
   setCapped(asset, cap) {
-    frame.spendToWrite(1);
+    runtime.frame.spendToWrite(1);
     setCapped(state, issuerSlotOf(state, asset), cap);
   },
 });

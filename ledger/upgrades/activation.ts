@@ -189,7 +189,7 @@ function servicesOf(
   if (knownOf(planned, state).hostsPrograms === true) entries.push(["hosting", hostingAccessOf(api, parts)]);
   if (knownOf(planned, state).issuesAsset === true) entries.push(["issuing", issuingAccessOf(api.id, parts)]);
   if (knownOf(planned, state).changesKeys === true) entries.push(["senders", senderAccessOf(parts)]);
-  if (knownOf(planned, state).changesIssuers === true) entries.push(["issuers", issuerAccessOf(state, parts.runtime.frame)]);
+  if (knownOf(planned, state).changesIssuers === true) entries.push(["issuers", issuerAccessOf(state, parts.runtime)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }
 

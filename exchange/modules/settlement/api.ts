@@ -29,7 +29,7 @@ export const settlement = defineModule({
   id: 10,
   name: "settlement",
   version: 2,
-  added: { 2: { errors: ["cannotCapSupply"] } },
+  added: { 2: { events: ["recordMoved"], errors: ["cannotCapSupply"] } },
   maturity: "beta",
   hookWork: 16_384,
   // The client finds an offer's number by its transaction.
@@ -96,6 +96,8 @@ export const settlement = defineModule({
     dividendMissed: part,
     dividendEnded: { asset, payAsset: t.u32, paid: t.u128, returned: t.u128, omitted: t.u128 },
     owing: { account: t.indexed(t.account), asset: t.u32, amount: t.u128 },
+    /** X550: the asset has a new issuer, and its record comes earlier. */
+    recordMoved: { asset, recordMs: t.u64 },
   },
   queries: {
     status: { input: {}, output: { timeMs: t.u64, ...parameters, open: t.u32, announced: t.u32, ...totals } },

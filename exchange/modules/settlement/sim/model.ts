@@ -48,6 +48,12 @@ export class SettlementModel {
     const dividend = this.dividends.get(event.asset);
     if (dividend === undefined) return `X53: ${event.name} without a dividend`;
     if (event.name === "recorded") return timeMs < dividend.recordMs ? "X53: a record came early" : this.#record(dividend, event.supply);
+    if (event.name === "recordMoved") {
+      this.dividends.set(event.asset, { ...dividend, recordMs: event.recordMs });
+      return timeMs < event.recordMs && event.recordMs < dividend.recordMs
+        ? undefined
+        : "X550: a record was put off, or moved into the past";
+    }
     if (event.name === "dividendPaid") return pay(dividend, event);
     if (event.name === "dividendMissed") return `X119: ${event.account} has missed ${event.amount}`;
     this.dividends.delete(event.asset);

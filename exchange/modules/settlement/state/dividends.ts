@@ -16,14 +16,14 @@ export type Dividend = ValuesOf<typeof settlement.tables.dividends.value>;
 type Payout = { -readonly [K in keyof Dividend]: Dividend[K] };
 
 export function announce(context: Context, input: ValuesOf<typeof settlement.operations.dividend>) {
-  const { tables, bank, block, markets, parameters } = context;
+  const { tables, bank, block, markets } = context;
   const { asset, payAsset, amount, recordMs, isPartial } = input;
   if (markets.asset(asset) === undefined) return "notAdmitted";
   if (bank.issuerOf(asset) !== context.sender.id) return "notIssuer";
   if (payAsset === asset || (markets.asset(payAsset)?.unit ?? 0) === 0) return "badPayAsset";
   if (!isLargeEnough(context, input)) return "dividendTooSmall";
   const aheadMs = recordMs - block.timeMs;
-  if (aheadMs < Math.max(1, 1_000 * parameters.noticeSeconds) || aheadMs > RECORD_DAYS_MAX * DAY_MS) return "badRecordTime";
+  if (aheadMs < noticeMsOf(context) || aheadMs > RECORD_DAYS_MAX * DAY_MS) return "badRecordTime";
   if (tables.dividends.has({ asset })) return "dividendPending";
   if (!isPartial && omitsHolders(context, asset)) return "holdersOmitted";
   if (capsSupply(context) && !context.issuers.canCap(asset)) return "cannotCapSupply";
@@ -37,7 +37,21 @@ export function announce(context: Context, input: ValuesOf<typeof settlement.ope
   return "ok";
 }
 
-const capsSupply = ({ changes, api }: Context): boolean => changes.dividendsPerShare && canCapSupply(api.version);
+/** X550: the announcement may be a thief's, and its cap must not stop the new issuer for longer than the notice. */
+export function bringRecordForward(context: Context, asset: number): void {
+  const { tables, block } = context;
+  const dividend = tables.dividends.get({ asset });
+  const recordMs = block.timeMs + noticeMsOf(context);
+  if (dividend === undefined || dividend.recordMs <= recordMs) return;
+  tables.schedule.delete({ recordMs: dividend.recordMs, asset });
+  tables.schedule.put({ recordMs, asset }, {});
+  tables.dividends.put({ asset }, { ...dividend, recordMs });
+  context.emit.recordMoved({ asset, recordMs });
+}
+
+const noticeMsOf = ({ parameters }: Context): number => Math.max(1, 1_000 * parameters.noticeSeconds);
+
+export const capsSupply = ({ changes, api }: Context): boolean => changes.dividendsPerShare && canCapSupply(api.version);
 
 /** X53: the unit of an asset that was listed as a base is one whole, whatever that is worth. So a lot of it is enough. */
 function isLargeEnough(context: Context, { payAsset, amount }: Pick<Dividend, "payAsset" | "amount">): boolean {

@@ -1,10 +1,11 @@
 /** The handlers of settlement: offers (X51), dividends (X53), and what waits to be collected (X116). */
 
 import { decoded, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
+import type { IssuerListener } from "../../../../ledger/modules/issuer_access.ts";
 import { LISTED_MAX, NOTICE_SECONDS_MIN, settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS, type SettlementLimits } from "../limits.ts";
 import { type Context, type Given, totalsOf } from "./context.ts";
-import { announce, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
+import { announce, bringRecordForward, capsSupply, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
 import { fundsOf } from "./funds.ts";
 import { addToEscrow, countHolders } from "./holders.ts";
 import { accept, decline, expireOffers, firmUntilMsOf, isFirm, makeOffer, type Offer, offerOf } from "./offers.ts";
@@ -21,6 +22,7 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
         `the parameter "noticeSeconds" must be at least ${NOTICE_SECONDS_MIN}, unless a test chain sets "allowsShortNotice"`,
       );
     const describe = (offer: Offer) => ({ ...offer, isFirm: isFirm(context, offer), firmUntilMs: firmUntilMsOf(context, offer) });
+    const issuerListener: IssuerListener = { afterReplace: (asset) => bringRecordForward(context, asset) };
     return {
       // The limits of the module and of a block bound this work, and a dividend must not fail for it.
       work: { beginBlock: 2 ** 30, endBlock: 2 ** 30 },
@@ -28,6 +30,7 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
         holdings: listenerOf(context),
         pins: { isAssetPinned: (asset: number) => mayPayDividends(context, asset) },
         hubPins: { isAssetPinned: (asset: number) => tables.dividends.has({ asset }) },
+        ...(capsSupply(context) && { issuerListener }),
       },
       beginBlock() {
         runDividends(context);

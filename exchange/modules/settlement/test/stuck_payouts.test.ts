@@ -99,8 +99,36 @@ t.test("X550: the cap passes to a new issuer, and ends with the record", async (
   chain.send("issuer", slotsOf(venue, "entrustAsset", { asset: ACME }));
   announce(6_000n, { recordMs: chain.timeMs + 3 * NOTICE_MS });
   chain.send("venue", slotsOf(venue, "announce", announcementOf(venue, "setIssuer", { asset: ACME, issuer: account("ann") })));
-  chain.advance(2 * NOTICE_MS);
+  chain.advance(1);
   t.equal(issue(), "insufficientFunds");
   chain.advance(NOTICE_MS);
   t.equal(issue(), "ok");
+});
+
+t.test("X550: a new issuer brings a far record forward to the notice, and each share gets its amount", async (t) => {
+  for (const revision of [4, LATEST_REVISION]) {
+    const fixture = openFixture({ earlier: [{ state: venueState, parameters: SIGNERS }], hasTwin: true, revision });
+    const { chain, account } = fixture;
+    const recordMsOf = () => chain.queries.openDividends({ from: 0 }).dividends[0].recordMs;
+    function replaceBy(name: string): void {
+      chain.send("venue", slotsOf(venue, "announce", announcementOf(venue, "setIssuer", { asset: ACME, issuer: account(name) })));
+      chain.advance(1);
+    }
+    fixture.must("venue", openAccount({ account: account("venue"), asset: ACME }), openAccount({ account: account("venue"), asset: USD }));
+    chain.send("issuer", slotsOf(venue, "entrustAsset", { asset: ACME }));
+    const farMs = chain.timeMs + 365 * NOTICE_MS;
+    fixture.announce(4_000n, { recordMs: farMs });
+    replaceBy("venue");
+    const recordMs = recordMsOf();
+    t.equal(recordMs, revision === 4 ? farMs : chain.timeMs + NOTICE_MS);
+    if (revision === 4) continue;
+    replaceBy("issuer");
+    t.equal(recordMsOf(), recordMs, "no replacement puts it off");
+    const issue = () => chain.send("issuer", [transfer({ to: account("dan"), asset: ACME, amount: 5_000n })]);
+    t.equal(issue(), "insufficientFunds");
+    chain.advance(NOTICE_MS);
+    t.equal(issue(), "ok");
+    fixture.payOut();
+    t.same([gainsOf(fixture), chain.tables.schedule.count], [[1_000n, 1_000n, 1_000n, 1_000n], 0]);
+  }
 });
