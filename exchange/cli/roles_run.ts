@@ -28,6 +28,7 @@ export interface RolesChoice extends SendOptions, EtherChoice {
   readonly to: string;
   readonly only?: string;
   readonly venue?: string;
+  readonly capital?: true;
 }
 
 interface Payees {
@@ -53,6 +54,7 @@ interface Role {
 export const runRoles = failing((directory: string, choice: RolesChoice) => sent(showAndPay(directory, choice)));
 
 async function showAndPay(directory: string, choice: RolesChoice): Promise<void> {
+  if (choice.capital === true && choice.venue === undefined) throw usageFailure("--capital needs --venue, which has the amount");
   const folder = await readFolder(directory);
   const client = clientOf(choice, choice.topUp === true ? await readSigner(choice) : undefined);
   const { assets } = await new MarketsContext(client).readCatalog();
@@ -93,16 +95,17 @@ async function showAndPay(directory: string, choice: RolesChoice): Promise<void>
 }
 
 /** Each account once for each asset, even if it has several names. */
-async function targetsOf(client: Client, { names, maker }: Payees, { to }: RolesChoice): Promise<readonly Target[]> {
+async function targetsOf(client: Client, { names, maker }: Payees, choice: RolesChoice): Promise<readonly Target[]> {
   const [{ genesis }, { asset, decimals = 0 }] = await Promise.all([client.chain(), client.asset()]);
-  const units = asUsage(() => parseUnits(to, decimals));
+  const units = asUsage(() => parseUnits(choice.to, decimals));
   // Where the set can change, validators pay for their votes and key rotations.
   const voters = genesis.members === undefined ? [] : genesis.validators;
   const validators = voters.map(({ ed25519PublicKey }, index) => [`validator-${index}`, ed25519PublicKey as AccountId] as const);
   const keyOf = (target: Target): string => `${target.account} ${target.asset}`;
   const all = [...names, ...validators].map(([name, account]) => ({ name, account, asset, units }));
   const targets = new Map(all.map((target) => [keyOf(target), target]));
-  const capital = await capitalOf(client, { names, maker });
+  // A missing subaccount does not show that nothing was paid: a node can hide one, and the maker's key can close it (VF34).
+  const capital = choice.capital === true ? await capitalOf(client, { names, maker }) : undefined;
   if (capital !== undefined) targets.set(keyOf(capital), { ...capital, units: capital.units + (targets.get(keyOf(capital))?.units ?? 0n) });
   return [...targets.values()];
 }

@@ -122,11 +122,13 @@ t.test("MM4, MM5, FM1: it waits for its capital, quotes, and survives the loss o
   const described = await venueWith("capital: 50000 USD");
   write("maker.yaml", programOf(described).reader.local.text);
   write("venue-accounts.json", accountNamesText(described));
-  const topUp = `account roles ${folder} --venue ${write("venue.yaml", textWith("capital: 50000 USD"))} --top-up --from 1`;
+  const topUp = `account roles ${folder} --venue ${write("venue.yaml", textWith("capital: 50000 USD"))} --top-up --capital --from 1`;
   const owner = accountOf("market-maker");
   write("moved.yaml", `${textWith("capital: 50000 USD")}\naccounts: { market-maker: { id: ${accountOf("heir")} } }`);
   const moved = JSON.parse(await venue.sealstone(`${topUp.replace("venue.yaml", "moved.yaml")} --only market-maker --json`));
   t.match(moved.roles, { length: 1, 0: { account: accountOf("heir"), lacking: "50100" } }, "VF34: the capital follows the file's id");
+  const plain = JSON.parse(await venue.sealstone(`${topUp.replace("--top-up --capital", "--only market-maker")} --json`));
+  t.match(plain.roles, { length: 1, 0: { account: owner, lacking: /^100$/ } }, "VF34: only --capital includes the capital");
   const hasOrders = (count: number) => until(async () => (await trader.orders({ owner })).length === count);
 
   using first = startMaker(["--node", relay.url]);

@@ -56,7 +56,9 @@ export const makerSection: ServiceSection<z.output<typeof MAKER_SECTION.schema>,
           argumentsIn: (folder) => ["maker", `${folder}/${FILE}`],
         },
       ],
-      steps: isFunded ? [] : [`${name} waits for its capital. Pay it with "sealstone account roles DIRECTORY --venue FILE --top-up".`],
+      steps: isFunded
+        ? []
+        : [`${name} waits for its capital. Pay it with "sealstone account roles DIRECTORY --venue FILE --top-up --capital".`],
     };
   },
 };
