@@ -161,7 +161,9 @@ export async function trigger(context: MarginContext, request: TriggerRequest): 
   const position = positions.find((each) => each.market === market.market)?.size ?? 0;
   if (followsPosition === true && size !== undefined && position !== 0)
     throw inputError("A trigger that follows its position takes no size.");
-  const askedWith = (lots: number) => asInput(() => triggerOf(market, terms, { position: lots, mark: stored.mark }));
+  // A trigger for the whole position also covers what is added later. The planner drops the option where the chain lacks it (X263).
+  const chosenTerms = { ...terms, followsPosition: followsPosition ?? (size === undefined && reduceOnly !== false) };
+  const askedWith = (lots: number) => asInput(() => triggerOf(market, chosenTerms, { position: lots, mark: stored.mark }));
   checkTrigger(askedWith(position), position);
   if (chosen === undefined)
     lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id).filter((id) => id < BRACKET_ID_FIRST)) + 1;

@@ -33,7 +33,8 @@ export interface TriggerTerms {
   /** Whether it stays until it has filled, is cancelled, or its position is gone. Otherwise it fires once. Default: true if it is
    *  reduce-only and does not rest, and the chain has version 2 of margin. */
   readonly persists?: boolean | undefined;
-  /** True closes the whole position, whatever its size is by then. It needs version 2 of margin. */
+  /** True closes the whole position, whatever its size is by then. Default: true if it is reduce-only and has no `size`, and the chain
+   *  has version 2 of margin. */
   readonly followsPosition?: boolean | undefined;
 }
 

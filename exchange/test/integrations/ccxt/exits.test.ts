@@ -45,6 +45,16 @@ for (const version of [1, 2])
     t.same(await sizes(), version === 1 ? [] : [1, 5]);
   });
 
+for (const version of [1, 2])
+  t.test(`X263: a stop without a size covers a position that grows, if version ${version} can`, async (t) => {
+    const { maker, perps, sizes } = await openLong(t, version);
+    for (const terms of [{}, { followsPosition: false }, { size: "5" }, { reduceOnly: false }])
+      await perps.trigger({ ...OWN, kind: "stop", triggerPrice: "99", ...terms });
+    await maker.sell({ ...OWN, size: "1", price: "100" });
+    await perps.buy({ ...OWN, size: "1", price: "100" });
+    t.same(await sizes(), [version === 1 ? 5 : 6, 5, 5, 5]);
+  });
+
 t.test("OM11: CCXT shows the attempts of a stop as one order", { skip: skipWithout("ccxt") }, async (t) => {
   const { fixture, maker, openBot } = await openLong(t);
   const bot = await openBot();
