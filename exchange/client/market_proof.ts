@@ -37,7 +37,7 @@ export interface ProvenEvent {
   readonly event: MarketEvent;
 }
 
-interface ProvenSlot {
+export interface ProvenSlot {
   readonly slot: number;
   readonly fromHeight?: number;
 }

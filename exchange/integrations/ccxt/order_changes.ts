@@ -35,6 +35,7 @@ import {
   TRIGGER_PRICES,
 } from "./order_request.ts";
 import { findNamed, orderOf } from "./order_status.ts";
+import { withProvenEnd } from "./proven_ends.ts";
 
 /** As many as the SDK sends at once. */
 const ORDERS_MAX = 64;
@@ -377,7 +378,11 @@ async function send(connection: Connection, sending: Omit<Sending, "prove" | "pr
   const { order: terms } = sending;
   const provesFailure = client.provesTerms && prove !== false;
   const state = await lookup.sent.send(await connection.contextOf(terms.market), { ...sending, prove, provesFailure });
-  return (state === "open" && (await lookup.find(terms).catch(() => undefined))) || { terms, state };
+  const accepted = lookup.sent.known(terms) ?? terms;
+  const found = state === "open" ? await lookup.find(terms).catch(() => undefined) : undefined;
+  // An unknown market would make the caller throw.
+  if (found?.terms.market !== terms.market) return { terms, state };
+  return provesFailure ? withProvenEnd(lookup, accepted, found) : found;
 }
 
 /** Other exchanges refuse these orders, and so bots expect an error. */

@@ -13,6 +13,7 @@ import { Refusal } from "./errors.ts";
 import { type Params, type Structure, timeOf } from "./library.ts";
 import { clientOrderIdIn, idsNamedBy, idTextOf, TIME_IN_FORCE } from "./order_request.ts";
 import { pageOf, pageOfStructures } from "./pages.ts";
+import { withProvenEnd } from "./proven_ends.ts";
 
 export const STATUSES: Readonly<Record<State, string>> = {
   pending: "open",
@@ -26,7 +27,9 @@ export const STATUSES: Readonly<Record<State, string>> = {
 const ORDERS = 100;
 
 export async function fetchOrder(connection: Connection, id: string, symbol?: string, params: Params = {}): Promise<Structure> {
-  return orderOf(connection, await findNamed(connection, { id, symbol, params }));
+  const found = await findNamed(connection, { id, symbol, params });
+  const sent = connection.lookup.sent.known(found.terms);
+  return orderOf(connection, sent?.isEndUnproven === true ? await withProvenEnd(connection.lookup, sent, found) : found);
 }
 
 export async function fetchOpenOrders(connection: Connection, symbol?: string, since?: number, limit?: number, params: Params = {}) {

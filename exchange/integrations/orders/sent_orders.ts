@@ -30,6 +30,8 @@ export interface KnownOrder extends OrderName, Pick<Terms, "market" | "side">, O
   readonly height?: number | undefined;
   /** Why the chain refused it after it was reported as pending. */
   readonly rejection?: string | undefined;
+  /** CL23: a node has reported that it ended without a trade, and has not proven that. */
+  readonly isEndUnproven?: boolean | undefined;
 }
 
 export interface Sending {

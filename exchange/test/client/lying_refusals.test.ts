@@ -3,7 +3,7 @@
 import t, { type Test } from "tap";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { SentOrders } from "../../integrations/orders/sent_orders.ts";
-import { OPEN, openLab, WITH_CCXT } from "./lying_lab.ts";
+import { OPEN, openLab, openThinBook, WITH_CCXT } from "./lying_lab.ts";
 
 const BID = { market: "BTC-PERP", size: "1", price: "99", sealed: false };
 const REFUSAL = { code: "insufficientForFee", canRetry: false };
@@ -32,6 +32,43 @@ t.test("CL23: a false rejection does not make CCXT throw, and the order is found
   const { id, info } = await bot.createOrder("BTC/USD:USD", "limit", "buy", 1, 99);
   t.equal(info.isPending, true);
   t.hasStrict(await bot.fetchOrder(id, "BTC/USD:USD"), { status: "open", info: { isPending: false } });
+});
+
+t.test("CL23: an accepted order ends without a trade only by a proof", WITH_CCXT, async (t) => {
+  const lab = await openThinBook(t);
+  const { sealstone } = await import("../../../scripts/entries/ccxt.ts");
+  const { send } = SentOrders.prototype;
+  // This node cannot prove the acceptance, so only that is its word.
+  t.capture(SentOrders.prototype, "send", function (sender, sending) {
+    return send.call(this, sender, { ...sending, prove: false });
+  });
+  let [lie, replayed] = [];
+  const statuses = [];
+  async function fetch(url, init) {
+    const response = await lab.fetch(replayed ? url.replace(/\/\d+\.\d+\?/, `/${replayed}?`) : url, init);
+    if (!/orders\/\d+$/.test(new URL(url).pathname) || !response.ok) return response;
+    statuses.push(await response.json());
+    return Response.json({ ...statuses.at(-1), ...lie }, { headers: [...response.headers].filter(([name]) => /^seal/.test(name)) });
+  }
+  const bot = new sealstone({ ...lab.configOf(1), options: { chainId: lab.fixture.ledger.chainId, client: { fetch } } });
+  const sell = (amount, params) => bot.createOrder("BTC/USD:USD", "limit", "sell", amount, 100, params);
+  await t.rejects(sell(0.5, { postOnly: true, clientOrderId: "again" }), { name: "OrderImmediatelyFillable" });
+  const { height, index } = statuses.at(-1);
+  const UNTRADED = { status: "gone", why: "wouldTake", filledSize: 0 };
+  for (const [name, amount, params, place, filled] of [
+    ["the end of an earlier order with its id", 0.5, { clientOrderId: "again" }, `${height}.${index}`, 0.5],
+    ["its fill", 0.25, {}, undefined, 0.25],
+    ["the end of its remainder", 1, { timeInForce: "IOC" }, undefined, 0.25],
+  ]) {
+    [lie, replayed] = [UNTRADED, place];
+    const { id, ...created } = await sell(amount, params);
+    const pending = { status: "open", filled: undefined, info: { isPending: true } };
+    t.hasStrict([created, await bot.fetchOrder(id, "BTC/USD:USD")], [pending, pending], name);
+    lie = undefined;
+    t.hasStrict(await bot.fetchOrder(id, "BTC/USD:USD"), { filled, info: { isPending: false } });
+  }
+  lie = { ...UNTRADED, market: 99 };
+  t.hasStrict(await sell(1, {}), { status: "open" }, "another market");
 });
 
 t.test("OM9: a pending order fails only with a proof", async (t) => {
