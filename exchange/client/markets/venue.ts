@@ -17,7 +17,7 @@ import { type MarketView, marketViewOf } from "./views.ts";
 
 /** X71. Both need version 2 of the markets. A change without them ends a market's auctions, with a last one. */
 export interface Auctions {
-  /** Trades in one auction every so many ms; 1 is every block. */
+  /** Trades in one auction every so many ms; 1 is every block, and 0 never. Default: 1,000 for a contract that becomes `noTakers`. */
   readonly batchMs?: number | undefined;
   /** The block time of the first auction, in ms since 1970. Without `batchMs` it is an opening auction, and continuous trading follows. */
   readonly auctionAtMs?: number | undefined;
@@ -49,6 +49,7 @@ type Request<T> = T & OperationOptions;
 type Rules = Pick<MarketParameters, "orderUnitsMin" | "feeLevels">;
 
 const DECIMALS_MAX = 38;
+export const REOPENING_BATCH_MS = 1_000;
 const AUCTION_KEYS = ["batchMs", "auctionAtMs"];
 
 export async function open(context: MarketsContext, request: NewMarket): Promise<Sent<MarketView>> {
@@ -103,10 +104,7 @@ export async function setState(
   const { market: name, state, batchMs, auctionAtMs, ...how } = request;
   const catalog = await context.readCatalog();
   const market = asInput(() => findMarket(catalog, name));
-  const receipt = await context.send(
-    [setMarketState({ market: market.market, state: stateOf(state), ...auctionsOf({ batchMs, auctionAtMs }, catalog) })],
-    how,
-  );
+  const receipt = await context.send([stateChangeOf({ market: name, state, batchMs, auctionAtMs }, catalog)], how);
   return { ...(await currentViewOf(context, market.market)), receipt };
 }
 
@@ -158,16 +156,23 @@ function symbolOf(given: string): string {
   throw inputError(`A symbol has ${SYMBOL_RULE}, unlike ${show(given)}.`);
 }
 
-export function auctionsOf(
-  { batchMs, auctionAtMs }: Auctions,
-  catalog: Catalog,
-): { readonly batchMs?: number; readonly auctionAtMs?: number } {
+/** X71: without auctions, one small low ask would push all quoted bids of a post-only contract below it, and nobody could take it. Due
+ *  stops and liquidations would then trade at those bids when it opens. */
+export function stateChangeOf(change: Auctions & { readonly market: MarketName; readonly state: MarketState }, catalog: Catalog) {
+  const { market, isContract } = asInput(() => findMarket(catalog, change.market));
+  const state = stateOf(change.state);
+  const collects = isContract && state === "noTakers" && change.auctionAtMs === undefined && hasAuctions(catalog.version ?? 1);
+  const { batchMs = collects ? REOPENING_BATCH_MS : undefined, auctionAtMs } = change;
+  return setMarketState({ market, state, ...auctionsOf({ batchMs, auctionAtMs }, catalog) });
+}
+
+function auctionsOf({ batchMs, auctionAtMs }: Auctions, catalog: Catalog): { readonly batchMs?: number; readonly auctionAtMs?: number } {
   if (batchMs === undefined && auctionAtMs === undefined) return {};
   requireRule(catalog, hasAuctions, "Auctions");
   return { batchMs: wholeNumberOf(batchMs ?? 0, "batchMs", 2 ** 32), auctionAtMs: wholeNumberOf(auctionAtMs ?? 0, "auctionAtMs", 2 ** 52) };
 }
 
-export function stateOf(state: MarketState): MarketState {
+function stateOf(state: MarketState): MarketState {
   if (Object.hasOwn(MARKET_STATES, state)) return state;
   throw inputError(`\`state\` must be one of ${Object.keys(MARKET_STATES).join(", ")}, not ${show(state)}.`);
 }

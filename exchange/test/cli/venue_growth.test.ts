@@ -121,7 +121,7 @@ t.test("UP15: sources and the maker's settings change while listings wait, but n
 
 t.test("UP15: a halted perpetual collects orders before it opens", async (t) => {
   await send("guardian", "venue halt COIN0-PERP");
-  for (const [index, state] of ["post-only --batch-ms 1000", "open"].entries()) {
+  for (const [index, state] of ["post-only", "open"].entries()) {
     for (const [name, line] of Object.entries({ one: `venue announce state 1 ${state}`, two: `venue approve ${index + 1}` })) {
       t.strictSame(linesOf(await compare()), [line]);
       await send(name, line);
@@ -135,6 +135,6 @@ t.test("UP15: no step is announced behind a waiting reopening, since it would st
   await send("guardian", "venue halt COIN0-PERP");
   await send("one", "venue announce state 1 open");
   t.strictSame(linesOf(await compare()), ["venue approve 3"]);
-  await send("one", "venue announce state 1 post-only --batch-ms 1000");
+  await send("one", "venue announce state 1 post-only");
   t.strictSame(linesOf(await compare()), ["venue approve 4"], "of both steps, the first is approved first");
 });

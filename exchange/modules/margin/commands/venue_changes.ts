@@ -3,6 +3,7 @@
 import { digitsOf, formatPercent, formatUnits, parseDecimal, parseUnits } from "../../../../types/assets/units.ts";
 import { isActiveVersion } from "../../../../types/modules/version_numbers.ts";
 import { formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
+import { REOPENING_BATCH_MS } from "../../../client/markets/venue.ts";
 import * as changes from "../../../command/sdk/venue_changes.ts";
 import { announcementOf, venueAnnouncementOf, venueOperationOf } from "../../../types/venue/announcement.ts";
 import { reopeningOf, settingState } from "../../markets/commands/venue_changes.ts";
@@ -23,7 +24,6 @@ const REPLACE = changes.fixed("to replace the contract, take it out of the file,
 const NEW_MARKET = "A new tick ends all orders of the contract, and gives it a new market number.";
 const JUMP_FIRST = changes.later("the jump limit of its feed must fall first");
 const BOOK_FIRST = "Due stops and liquidations trade when it opens, so its makers must be back by then.";
-const REOPENING_BATCH_MS = 1_000;
 
 export const compare: changes.Compare = async ({ module, chain, version }) => {
   const details = module.details as PerpetualsDetails;
@@ -181,7 +181,7 @@ function reopeningInSteps(chain: changes.RunningChain, present: MarketInfo, key:
   const isAnnounced = waiting.some((each) => each.state === "noTakers" && each.batchMs === REOPENING_BATCH_MS);
   const needsBook = state === "cancelsOnly" && (isAnnounced || waiting.every((each) => each.state !== "open"));
   const collecting = changes.announcing(
-    ["venue", "announce", "state", `${market}`, "post-only", "--batch-ms", `${REOPENING_BATCH_MS}`],
+    ["venue", "announce", "state", `${market}`, "post-only"],
     venueAnnouncementOf({ type: "marketSet", market, state: "noTakers", batchMs: REOPENING_BATCH_MS }),
   );
   return reopeningOf(present, key).map((each) => ({

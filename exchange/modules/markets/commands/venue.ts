@@ -19,7 +19,10 @@ import * as raw from "./raw_text.ts";
 import { describeMarkets, STATE_WORDS } from "./text.ts";
 
 export const BATCH = {
-  "--batch-ms <ms>": { about: "trade in one auction every so many ms; 1 is every block", parse: integer(1, 2 ** 32 - 1) },
+  "--batch-ms <ms>": {
+    about: "trade in one auction every so many ms; 1 is every block, 0 never; default: 1000 for a post-only contract",
+    parse: integer(0, 2 ** 32 - 1),
+  },
 } as const;
 const AUCTIONS = {
   ...BATCH,

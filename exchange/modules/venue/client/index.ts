@@ -7,16 +7,16 @@ import { asInput } from "../../../../client/modules/assets.ts";
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ModuleOperation, OperationOptions, ReadOptions, Receipt } from "../../../../client/modules/interface.ts";
-import { checkIsOpen, type OpenOption } from "../../../../client/modules/open_accounts.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { decodeMarketOperation } from "../../../../types/markets/market_operation.ts";
 import type { MarketState } from "../../../../types/markets/terms.ts";
 import type { Values } from "../../../../types/modules/declaration.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { findMarket } from "../../../client/catalog.ts";
-import { admitAsset, openMarket, setMarketState } from "../../../client/market_operations.ts";
+import { admitAsset, openMarket } from "../../../client/market_operations.ts";
 import { decimalOf, type MarketName } from "../../../client/markets/context.ts";
-import { auctionsOf, listingOf, stateOf } from "../../../client/markets/venue.ts";
+import { listingOf, stateChangeOf } from "../../../client/markets/venue.ts";
+import { checkIsOpen, type OpenOption } from "../../../client/open_accounts.ts";
 import { quoteAdmissionOf } from "../../../types/markets/listing.ts";
 import {
   type Announced,
@@ -80,7 +80,7 @@ export interface VenueClient {
     admission: { readonly asset: string | number; readonly minimum: string },
     options?: OperationOptions,
   ): Promise<AnnounceResult>;
-  /** `batchMs`: the market then trades in auctions, so many ms apart. */
+  /** `batchMs`: the market then trades in auctions, so many ms apart. Default: 1,000 for a contract that becomes `noTakers`; 0: none. */
   announceState(
     change: { readonly market: MarketName; readonly state: MarketState; readonly batchMs?: number | undefined },
     options?: OperationOptions,
@@ -121,7 +121,7 @@ export const venue: ClientExtension<"venue", VenueClient> = {
       announce: (given, options) => announce(client, [given].flat(), options),
       announceMarket: async (market, options) => announce(client, await listingIn(client, market), options),
       announceAsset: async (asset, options) => announce(client, [await admissionOf(client, asset)], options),
-      announceState: async (change, options) => announce(client, [await stateChangeOf(client, change)], options),
+      announceState: async (change, options) => announce(client, [await stateChangeIn(client, change)], options),
       announceSigners: async (signers, options) =>
         announce(client, [operations.setSigners(await signersOf(client, signers, options?.signal))], options),
       announceFeeAccount: async (account, options) => announce(client, [await feeAccountChangeOf(client, account)], options),
@@ -209,11 +209,9 @@ async function admissionOf(client: Client, request: Parameters<VenueClient["anno
   return admitAsset(asInput(() => quoteAdmissionOf(asset, decimalOf(request.minimum, "minimum"), rulesIn(catalog))));
 }
 
-async function stateChangeOf(client: Client, change: Parameters<VenueClient["announceState"]>[0]): Promise<Operation> {
+async function stateChangeIn(client: Client, change: Parameters<VenueClient["announceState"]>[0]): Promise<Operation> {
   checkKeys(change, ["market", "state", "batchMs"], 'announceState({ market: "ETH/USD", state: "open" })');
-  const catalog = await readCatalog(client);
-  const { market } = asInput(() => findMarket(catalog, change.market));
-  return setMarketState({ market, state: stateOf(change.state), ...auctionsOf(change, catalog) });
+  return stateChangeOf(change, await readCatalog(client));
 }
 
 async function marketOf(client: Client, name: MarketName): Promise<number> {
