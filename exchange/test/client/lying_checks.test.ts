@@ -24,6 +24,9 @@ import { encodeEntries } from "../../modules/custody/wire/log.ts";
 import { parametersOf } from "../../modules/custody/wire/parameters.ts";
 import { state as guardsState } from "../../modules/guards/state/index.ts";
 import { idOf } from "../../modules/margin/test/margin_fixture.ts";
+import { programIdOf } from "../../modules/programs/crypto/program_ids.ts";
+import { creationOf, installOf, uploadsOf } from "../../modules/programs/sim/operations.ts";
+import { scriptCode } from "../../modules/programs/sim/script.ts";
 import { state as programsState } from "../../modules/programs/state/index.ts";
 import { state as rollupsState } from "../../modules/rollups/state/index.ts";
 import { CODE } from "../../modules/rollups/test/fixture.ts";
@@ -93,6 +96,27 @@ t.test("CL52: a wallet deposits to another's unopened account only with `open`",
     await t.rejects(deposit(more), { name: "EvmError" }, "it goes on");
   const stranger = behind({}, { account: "5a".repeat(32) }).client;
   await t.resolves((await stranger.use(custody).custody.terms()).checkAccount(stranger.account, {}), "its own new account");
+});
+
+t.test("CL52: no deposit and no control goes to a program, also with `open`", async (t) => {
+  const { honest, behind, fixture } = await openLab(t, {
+    later: [GUARDS, ROLLUPS[0], CUSTODY].toSorted((a, b) => a.state.api.id - b.state.api.id),
+  });
+  const code = scriptCode();
+  for (const slots of [...uploadsOf(code), installOf(code), creationOf("escrow", code)]) fixture.must(["alice", slots]);
+  const program = programIdOf("escrow");
+  const IS_PROGRAM = { type: "notSent", reason: "payeeNotFound", message: /is a program/ };
+  for (const client of [honest, behind({}).client])
+    for (const open of [false, true]) {
+      const wallet = custodyWallet({ request: () => Promise.reject(new Error("no provider")) }, await client.use(custody).custody.terms());
+      await t.rejects(wallet.deposit({ from: SETTINGS.contract, amount: 1n, account: program, open }), IS_PROGRAM);
+      const terms = { secondKey: OTHER, safeAccount: OTHER, daily: [], open, ...OPEN };
+      for (const role of ["secondKey", "safeAccount"])
+        await t.rejects(client.use(guards).guards.protect({ ...terms, [role]: program }), IS_PROGRAM);
+    }
+  const denying = () => Response.json({ error: { code: "moduleInactive", message: "", canRetry: false } }, { status: 404 });
+  const terms = await behind({ "instances.*": denying }).client.use(custody).custody.terms();
+  await t.rejects(terms.checkAccount(program, { open: true }), /may be that of a program/, "a node that denies the module");
 });
 
 t.test("CU123: a node cannot hide a deficit from a wallet, and a transfer to the module's account covers one", async (t) => {

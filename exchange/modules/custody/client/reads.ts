@@ -3,11 +3,11 @@
 import type { AmountView } from "../../../../client/modules/amounts.ts";
 import { inputError, orThrow } from "../../../../client/modules/errors.ts";
 import type { ReadOptions } from "../../../../client/modules/interface.ts";
-import { checkIsOpen } from "../../../../client/modules/open_accounts.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { type AccountId, type Height, ZERO_HASH } from "../../../../types/ids.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
+import { checkIsOpen } from "../../../client/open_accounts.ts";
 import { type CustodyLog, custody, type SignedRecord, type WithdrawalRecord } from "../api.ts";
 import { boundsLosses, hasControls, hasJournal, hasVoids } from "../versions.ts";
 import { deficitOf, NO_CONTROLS, positivePartOf, smallerOf, uncoveredOf } from "../wire/books.ts";

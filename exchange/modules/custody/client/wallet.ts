@@ -26,7 +26,7 @@ import { switchWallet } from "./wallet_chains.ts";
 export interface WalletChecks {
   /** CU123: whether the chain has a deficit now. */
   readonly askDeficit: (signal?: AbortSignal) => Promise<boolean>;
-  /** CL52: throws ClientError for another's account that is not open. */
+  /** CL52: throws ClientError for a program, and for another's account that is not open. */
   readonly checkAccount: (account: string, deposit: Pick<WalletDeposit, "open" | "signal">) => Promise<void>;
 }
 

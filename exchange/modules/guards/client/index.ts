@@ -4,10 +4,10 @@
 import type { ClientExtension } from "../../../../client/modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, Receipt } from "../../../../client/modules/interface.ts";
-import { checkIsOpen, type OpenOption } from "../../../../client/modules/open_accounts.ts";
 import { idOf } from "../../../../client/modules/session.ts";
 import { setOrderLimit } from "../../../client/market_operations.ts";
 import { SEND_KEYS, wholeNumberOf } from "../../../client/markets/context.ts";
+import { checkIsOpen, type OpenOption } from "../../../client/open_accounts.ts";
 import type { guards as api } from "../api.ts";
 import { DAILY_LIMITS_MAX, encodeDailyLimits, REASON_BYTES_MAX } from "../wire/limits.ts";
 import { type Guarded, GuardsContext, type OfGuarded, type OfOwner, UNREAD } from "./context.ts";
