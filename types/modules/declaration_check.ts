@@ -71,7 +71,7 @@ export function findMistakes(
   if (declaration.maturity !== undefined && !isMaturity(declaration.maturity))
     report("maturity", `expected one of ${MATURITY_LEVELS.join(", ")}`);
   const { replaces = {} } = declaration;
-  if (!isRecord(replaces) || Object.values(replaces).some((fate) => !["migrated", "rewritten", "discarded"].includes(fate)))
+  if (!isRecord(replaces) || Object.values(replaces).some((fate) => fate !== "migrated" && fate !== "rewritten" && fate !== "discarded"))
     report("replaces", 'expected an object that says "migrated", "rewritten" or "discarded" for each table of previous that changes');
   checkNeeds(declaration, report);
   checkFields(declaration.parameters ?? {}, limits.PARAMETERS_BYTES_MAX, "parameters", report);
