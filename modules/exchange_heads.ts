@@ -92,7 +92,7 @@ export const settlement: ModuleHead = {
   needs: [markets],
   hashes: {
     1: "a0bb88bad691c6043ff7f287354cef7cab6a3f1064b58c24ab0cc73a97b963ea",
-    2: "a644b742a028b3bb4c407a6a2e4c04000d2160c956ed55de89773c3d76324976",
+    2: "e8b4926bc97f292c15f734920f4e7154e82ffbcbccbd5432e98596973d0c94a7",
   },
 };
 
