@@ -99,7 +99,7 @@ const withoutUnusedSchemas = {
 const withoutUnusedFiles = {
   name: "without-unused-files",
   transform: (_code, id) =>
-    /\/(client\/(bundle_answers|modules\/versions)|types\/(rpc\/bundles|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers)\.ts$/.test(
+    /\/(client\/(bundle_answers|open_accounts|modules\/versions)|types\/(rpc\/bundles|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers|programs\/api)\.ts$/.test(
       id,
     )
       ? { moduleSideEffects: false }
