@@ -375,9 +375,9 @@ async function prepareTrigger(connection: Connection, placing: Placing, { kind }
 /** CL23: throws only if the order can never take effect. */
 async function send(connection: Connection, sending: Omit<Sending, "prove" | "provesFailure">): Promise<Found> {
   const { client, lookup, prove } = connection;
-  const { order: terms } = sending;
   const provesFailure = client.provesTerms && prove !== false;
-  const state = await lookup.sent.send(await connection.contextOf(terms.market), { ...sending, prove, provesFailure });
+  const terms = { ...sending.order, isEndUnproven: provesFailure && !sending.order.isTrigger };
+  const state = await lookup.sent.send(await connection.contextOf(terms.market), { ...sending, order: terms, prove, provesFailure });
   const accepted = lookup.sent.known(terms) ?? terms;
   const found = state === "open" ? await lookup.find(terms).catch(() => undefined) : undefined;
   // An unknown market would make the caller throw.

@@ -13,8 +13,8 @@ import type { KnownOrder } from "../orders/sent_orders.ts";
 
 const PROOF_WAIT_MS = 2_000;
 
-/** Returns `found`, unless it says without a proof that the order has ended untraded. Then the order is pending, and is remembered as
- *  `isEndUnproven`. `sent` is the order as it was accepted. */
+/** Returns `found`, unless it says without a proof that the order has ended untraded. Then the order is pending.
+ *  `sent` is the order as it was accepted. */
 export async function withProvenEnd({ client, sent: orders }: Lookup, sent: KnownOrder, found: Found): Promise<Found> {
   const { outcome } = found;
   if (isLive(found) || (outcome?.filledSize ?? 0) > 0) return found;

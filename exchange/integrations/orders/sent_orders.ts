@@ -30,7 +30,7 @@ export interface KnownOrder extends OrderName, Pick<Terms, "market" | "side">, O
   readonly height?: number | undefined;
   /** Why the chain refused it after it was reported as pending. */
   readonly rejection?: string | undefined;
-  /** CL23: a node has reported that it ended without a trade, and has not proven that. */
+  /** CL23: a node's report that it has ended without a trade needs a proof, and none has come yet. */
   readonly isEndUnproven?: boolean | undefined;
 }
 

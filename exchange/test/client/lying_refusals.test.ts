@@ -68,7 +68,10 @@ t.test("CL23: an accepted order ends without a trade only by a proof", WITH_CCXT
     t.hasStrict(await bot.fetchOrder(id, "BTC/USD:USD"), { filled, info: { isPending: false } });
   }
   lie = { ...UNTRADED, market: 99 };
-  t.hasStrict(await sell(1, {}), { status: "open" }, "another market");
+  const { id, status } = await bot.createOrder("BTC/USD:USD", "limit", "sell", 1, 91);
+  t.equal(status, "open", "another market");
+  lie = UNTRADED;
+  t.hasStrict(await bot.fetchOrder(id, "BTC/USD:USD"), { status: "open", filled: undefined }, "a lie that begins after createOrder");
 });
 
 t.test("OM9: a pending order fails only with a proof", async (t) => {
