@@ -49,6 +49,7 @@ export const PREBUILT_FOLDERS: readonly string[] = [
   "modules",
   "command",
   "replicate",
+  "sqlite",
   "exchange",
   "cli",
   "scripts",
@@ -57,7 +58,7 @@ export const PREBUILT_FOLDERS: readonly string[] = [
 /** A running validator and its bundler import less than half of the sources. */
 const NODE_FOLDERS = [
   ...PREBUILT_FOLDERS.filter(
-    (folder) => !["client", "chaos", "simulator", "testnet", "replicate", "exchange", "cli", "scripts"].includes(folder),
+    (folder) => !["client", "chaos", "simulator", "testnet", "replicate", "sqlite", "exchange", "cli", "scripts"].includes(folder),
   ),
   "exchange/modules",
   "exchange/types",

@@ -108,7 +108,7 @@ export class ModelAudit {
         ...block,
         operations: log.operations,
         events: module.events,
-        rows: (rowsMax) => rowsOfModel(module.tables, Math.max(rowsMax, WORKLOAD_ROWS_MAX)),
+        rows: (rowsMax) => rowsOfModel(module, Math.max(rowsMax, WORKLOAD_ROWS_MAX)),
         query: (query, input) => calls.query(`${name}.${query}`, () => module.handlers.queries?.[query]?.(input)),
       });
       addReached(ledger.run?.tally, monitor.application, this.followed);

@@ -17,6 +17,7 @@ import type { ModelContext, Transfer } from "../workload/module_model.ts";
 import { BANK_CODE_NAMES, createModelBank } from "./model_bank.ts";
 import type { Call, ModelCalls } from "./model_calls.ts";
 import type { ModelDeposits, ModelRow } from "./model_deposits.ts";
+import { modelPageTableOf } from "./model_page_table.ts";
 import { ModelTable } from "./model_table.ts";
 import { accessTable, bytesOfWords, encodeChecked, type RowHooks, wordsOfBytes } from "./model_table_access.ts";
 
@@ -144,6 +145,7 @@ export class ModelModule {
       ...services,
       api,
       tables: this.access(changes),
+      pages: api.database === undefined ? undefined : modelPageTableOf(this.tables.at(-1) as ModelTable, calls),
       bank: createModelBank({ id: api.id, ledger, calls, onTransfer }),
       emit: byEvent((layout) => (event: Values) => this.#emit(layout, encodeChecked(layout, event, `event ${layout.name}`))),
       emitWords: byEvent((layout) => (words: Uint32Array, at: number) => this.#emit(layout, bytesOfWords(words, at, layout.words))),

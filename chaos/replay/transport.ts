@@ -10,7 +10,7 @@ export type Packed =
   | readonly ["undefined" | "function" | "getter"]
   | readonly ["bigint" | "number", string]
   | readonly ["bytes", readonly number[]]
-  | readonly ["error", name: string, message: string]
+  | readonly ["error", name: string, message: string, code: Packed]
   | readonly ["list", readonly Packed[]]
   | readonly ["object", readonly (readonly [string, Packed])[]];
 
@@ -21,7 +21,7 @@ export function pack(value: unknown): Packed {
   if (typeof value === "number" && !Number.isFinite(value)) return ["number", String(value)];
   if (typeof value !== "object" || value === null) return value as Packed;
   if (value instanceof Uint8Array) return ["bytes", [...value]];
-  if (value instanceof Error) return ["error", value.name, value.message];
+  if (value instanceof Error) return ["error", value.name, value.message, pack((value as { readonly code?: unknown }).code)];
   if (Array.isArray(value)) return ["list", value.map(pack)];
   const properties = Object.entries(Object.getOwnPropertyDescriptors(value));
   return ["object", properties.map(([name, property]) => [name, property.get === undefined ? pack(property.value) : GETTER])];
@@ -43,7 +43,7 @@ export function unpack(packed: Packed): unknown {
     case "bytes":
       return Uint8Array.from(packed[1]);
     case "error":
-      return Object.assign(new (ERRORS.get(packed[1]) ?? Error)(packed[2]), { name: packed[1] });
+      return Object.assign(new (ERRORS.get(packed[1]) ?? Error)(packed[2]), { name: packed[1], code: unpack(packed[3]) });
     case "list":
       return packed[1].map(unpack);
     case "object":

@@ -4,6 +4,7 @@
 import { AssertionError } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { costsIn, type RowRule } from "../../types/modules/costs.ts";
+import type { Sql } from "../../types/modules/database.ts";
 import {
   type ApiOf,
   DeclarationError,
@@ -23,6 +24,7 @@ import type { Maturity } from "../../types/modules/maturity.ts";
 import { meantHint } from "../../types/near.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { BankCodeName, ModuleContext, ObjectBank, ObjectTable, TableReader, ValuesOf } from "./context.ts";
+import { type DatabaseHandlers, databaseHandlersOf, findDatabaseMistakes, openDatabase, withDatabase } from "./database.ts";
 import type { Liability } from "./funds.ts";
 import { decoded, type Handlers, implement, type Migration, type ModuleState } from "./interface.ts";
 import { findReplacesMistakes, migrateAll } from "./migration.ts";
@@ -37,6 +39,8 @@ export interface QueryContext<T extends Tables = Tables> {
   readonly timeMs: number;
   readonly tables: { readonly [K in keyof T]: TableReader<Values<T[K]["key"]>, Values<T[K]["value"]>> };
   readonly bank: Pick<ObjectBank, "account" | "feeAsset" | "balanceOf">;
+  /** The application's `database`. A query can only read it. */
+  readonly db: Sql;
 }
 
 /** What a hook may read and change while a block is executed. */
@@ -73,7 +77,7 @@ export interface ApplicationHandlers<
   Errors extends Named<string> = Named<string>,
   Q extends Named<QueryDeclaration> = Named<QueryDeclaration>,
   P extends ModuleApi = ModuleApi,
-> {
+> extends DatabaseHandlers {
   /** One handler for each operation. Any result but "ok", and any throw, rolls the operation back. */
   readonly execute: {
     readonly [K in keyof O]: (input: Values<O[K]>, context: OperationContext<T, E>) => "ok" | (keyof Errors & string) | BankCodeName;
@@ -151,6 +155,7 @@ const KEYS = [
   "execute",
   "respond",
   "invariants",
+  "database",
   ...HOOKS,
 ];
 
@@ -169,7 +174,7 @@ export function defineApplication<
 ): DefinedApplication<ApiOf<{ id: number; name: Name; version: number; tables: T; operations: O; events: E; errors: Errors; queries: Q }>> {
   if (!isRecord(definition as unknown)) throw new DeclarationError(definition, findMistakes(definition));
   const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...rest } = definition;
-  const { invariants = {}, liabilities, dropped, ...sections } = rest;
+  const { invariants = {}, liabilities, dropped, database, ...sections } = rest;
   const declaration = { ...sections, id, version };
   const mistakes = [
     ...findMistakes(declaration, KEYS, FIRST_TABLES_MAX),
@@ -177,12 +182,14 @@ export function defineApplication<
     ...findHandlerMistakes({ declared: sections.queries, section: "queries", handlers: respond, place: "respond" }),
     ...HOOKS.flatMap((hook) => (definition[hook] === undefined ? [] : findFunctionMistakes(definition[hook], hook))),
     ...findInvariantMistakes(invariants),
+    ...findDatabaseMistakes(database, sections.tables),
     ...findPreviousMistakes({ previous, dropped }, declaration),
   ];
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const handlers = { execute, respond, activate, beginBlock, endBlock, invariants, liabilities };
+  Object.assign(handlers, databaseHandlersOf(database, version, previous));
   const tables = mapValues(sections.tables ?? ({} as Tables), (table) => ({ ...table, ordered: table.ordered ?? true }));
-  const next = defineModule({ ...declaration, tables } as ModuleDeclaration);
+  const next = defineModule(withDatabase({ ...declaration, tables } as ModuleDeclaration, database, previous));
   // UP18: a table that is left out is no mistake here, since a chain may have taken this version already.
   const untrue = findReplacesMistakes({ ...(previous && { previous }), next }, { hasActivate: activate !== undefined });
   if (untrue.length > 0) throw new DeclarationError(declaration, untrue);
@@ -202,12 +209,17 @@ export function versionsOf(application: DefinedApplication): DefinedApplication[
 
 /** The module that runs these handlers in the ledger. */
 export function applicationState(api: ModuleApi, handlers: ApplicationHandlers): ModuleState {
+  handlers.database?.load();
   return implement(api, (module: ModuleContext): Handlers => {
-    const { tables, bank, emit, work } = module;
-    const context = (): HookContext => ({ height: module.block.height, timeMs: module.block.timeMs, tables, bank, emit, work });
+    const { bank, emit, work } = module;
+    const { db, tables, migrateFrom } = openDatabase(handlers, module);
+    const context = (): HookContext => ({ height: module.block.height, timeMs: module.block.timeMs, tables, bank, emit, work, db });
     const { execute, respond = {}, activate, beginBlock, endBlock, invariants = {}, liabilities } = handlers;
     const hasHookWork = module.changes.pricedWork && costsIn(api).hookWork !== undefined;
-    const start = ({ fromApi: _, ...migration }: Migration): void => activate?.({ ...context(), ...migration });
+    const start = ({ fromApi: _, ...migration }: Migration): void => {
+      migrateFrom(migration.fromVersion);
+      activate?.({ ...context(), ...migration });
+    };
     const migrate = (migration: Migration): void =>
       module.changes.namedReplacements ? migrateAll({ api, tables }, migration, start) : start(migration);
     return {
@@ -222,7 +234,7 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
       queries: mapValues(respond, (handler) => contained((input: Values) => handler(input, context()))),
       invariants: mapValues(invariants, (holds) => () => holds(context())),
       funds: { liabilities: () => liabilities && [...liabilities(context())] },
-      ...(activate && { activate: contained(migrate) }),
+      ...((activate ?? handlers.database) && { activate: contained(migrate) }),
       ...(beginBlock && { beginBlock: contained(() => beginBlock(context())) }),
       ...(endBlock && { endBlock: contained(() => endBlock(context())) }),
     };

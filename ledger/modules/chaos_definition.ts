@@ -2,6 +2,7 @@
  *  changes no hash, and no validator runs it. Loads in browsers, and without the ledger. */
 
 import type { AccountId } from "../../types/ids.ts";
+import type { Sql } from "../../types/modules/database.ts";
 import { DeclarationError, type ModuleApi, type Named } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { meantHint } from "../../types/near.ts";
@@ -25,6 +26,8 @@ export interface ApplicationState<A extends ModuleApi = ModuleApi> {
   readonly height: number;
   readonly timeMs: number;
   readonly tables: TableReaders<A>;
+  /** Its database, for reading. */
+  readonly db: Sql;
 }
 
 export type WorkloadOperation<A extends ModuleApi = ModuleApi> = {

@@ -6,6 +6,7 @@
 
 import type { VerifyEd25519 } from "../../types/backends.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
+import type { PageTable } from "../../types/modules/database.ts";
 import type { Fields, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { Changes } from "../../types/revisions.ts";
 import type { KeySharing } from "../../types/sealing/key_holder.ts";
@@ -163,6 +164,8 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   /** MK71: the declaration that the handlers were written for, with the `version` that the chain runs. */
   readonly api: A;
   readonly tables: { readonly [K in keyof A["tables"]]: ObjectTableOf<A["tables"][K]> & WordTable };
+  /** QL1: the last table of an application with a database. */
+  readonly pages?: PageTable;
   readonly bank: ObjectBank & WordBank & HolderBank & KeyBank;
   /** MK26: the attachment reaches the module's node part as it is, so do not change it afterwards. */
   readonly emit: { readonly [K in keyof A["events"]]: (event: ValuesOf<A["events"][K]>, attachment?: Uint8Array) => void };

@@ -102,6 +102,34 @@ export class EntryStore implements Undoable {
     }
   }
 
+  /** `readValue` for long values. An entry's records are adjacent, except at the end of one of the table's pages. */
+  copyValue(slot: number, target: Uint32Array, at: number): void {
+    const from = recordOffset(slot) + this.layout.value;
+    const head = this.table.words(slot).subarray(from, from + this.api.value.words);
+    target.set(head, at);
+    const left = this.api.value.words - head.length;
+    if (left > 0) target.set(this.table.words(slot + this.layout.recordsPerEntry - 1).subarray(0, left), at + head.length);
+  }
+
+  /** `writeValue` that saves and hashes only the records that differ. Returns their number. */
+  patchValue(slot: number, source: Uint32Array, at: number): number {
+    const end = at + this.api.value.words;
+    let changed = 0;
+    for (let record = slot, first = this.layout.value, from = at; from < end; record++, first = 0) {
+      const count = Math.min(RECORD_WORDS - first, end - from);
+      const words = this.table.words(record);
+      const to = recordOffset(record) + first;
+      let same = 0;
+      while (same < count && words[to + same] === source[from + same]) same++;
+      if (same < count) {
+        copyWords(this.#prepare(record), to, source, from, count);
+        changed++;
+      }
+      from += count;
+    }
+    return changed;
+  }
+
   /** Adds an entry with a zero value. The caller has checked that the key is new and the table is not full. */
   add(key: Uint32Array): number {
     const { keyWords, next, status } = this.layout;

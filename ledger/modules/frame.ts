@@ -63,6 +63,11 @@ export class Frame {
     return this.#fatal !== undefined;
   }
 
+  /** The most that `spend` accepts now. */
+  get spendable(): number {
+    return this.#counts === "limited" ? Math.min(this.workLeft, this.work.left) : this.workLeft;
+  }
+
   /** Returns what the callable returned, which counts only if `code` is 0 afterwards. */
   call<A, B, R>(callable: Callable<A, B, R>, first: A, second: B): R | undefined {
     this.access = callable.access;

@@ -13,6 +13,7 @@ import { attemptOf, meteringOf, verifierOf, workOf } from "../work/module_work.t
 import { presentKeyOf } from "./account_keys.ts";
 import type { VerifyHook } from "./certificates.ts";
 import type { BlockInfo, EncodedOperation, ModuleContext } from "./context.ts";
+import type { EntryStore } from "./entry_store.ts";
 import type { EventLog } from "./event_log.ts";
 import type { Access, Callable, Metering } from "./frame.ts";
 import type { Handlers, Migration, ModuleState, PendingOperation, WorkBounds } from "./interface.ts";
@@ -21,6 +22,7 @@ import { WORK_DEFAULTS } from "./limits.ts";
 import { BANK_CODES, type BankOptions, createBank } from "./module_bank.ts";
 import { ModuleTable } from "./module_table.ts";
 import type { StoredModule } from "./module_tree.ts";
+import { pageTableOf } from "./page_table.ts";
 import type { ProofOwner } from "./proofs.ts";
 import { TableDeposits } from "./table_deposits.ts";
 import type { Tenancy } from "./tenancy.ts";
@@ -187,6 +189,7 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
         new ModuleTable(store, frame, { deposits: deposits[number], changes: state.tree.changes }),
       ]),
     ),
+    ...(api.database !== undefined && { pages: pageTableOf(stores.at(-1) as EntryStore, frame) }),
     validators: environment.validators,
     bank: createBank(api.id, environment),
     ...emittersOf(api, environment),

@@ -31,6 +31,7 @@ export function observedHandlers(name: string, handlers: ApplicationHandlers, ob
   // An iterator may never end either.
   const listLiabilities: ApplicationHandlers["liabilities"] = liabilities && ((context) => [...liabilities(context)]);
   return {
+    ...handlers,
     execute: allObserved(`the operation ${name}`, execute, observe),
     respond: allObserved(`the query ${name}`, respond, observe),
     invariants: allObserved(`the invariant ${name}`, invariants, observe),

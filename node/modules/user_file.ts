@@ -18,7 +18,12 @@ export function isFile(path: string): boolean {
   }
 }
 
-/** `sealstone/engine` resolves to the engine of this program, so the file needs no installed package beside it. On Deno, deno.json
+const ENTRIES = new Map([
+  ["sealstone/engine", "scripts/entries/engine.ts"],
+  ["sealstone/sqlite", "scripts/entries/sqlite.ts"],
+]);
+
+/** `ENTRIES` resolve to those of this program, so the file needs no installed package beside it. On Deno, deno.json
  *  does the same for a checkout. */
 export async function importFile(url: string): Promise<Readonly<Record<string, unknown>>> {
   if (OWN_RUNTIME === "deno") return import(url);
@@ -34,8 +39,8 @@ function redirectEngine(): module.ModuleHooks | undefined {
   try {
     return module.registerHooks({
       resolve(specifier, context, next) {
-        if (specifier !== "sealstone/engine") return next(specifier, context);
-        return next(pathToFileURL(join(PROJECT_ROOT, moduleFile("scripts/entries/engine.ts"))).href, context);
+        const entry = ENTRIES.get(specifier);
+        return next(entry === undefined ? specifier : pathToFileURL(join(PROJECT_ROOT, moduleFile(entry))).href, context);
       },
     });
   } catch {

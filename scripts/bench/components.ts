@@ -74,6 +74,15 @@ const OWN_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./ledger_bench.ts")).benchLedger({ accounts: LEDGER_ACCOUNTS }),
   },
   {
+    name: "sql",
+    about: "an upsert through the ledger beside one of node:sqlite; blocks that use all their work on slow statements",
+    relativeTo: "hash64Us",
+    async run() {
+      const { benchSlowest, benchUpsert } = await import("./sql_bench.ts");
+      return { upsert: await benchUpsert(), block: await benchSlowest() };
+    },
+  },
+  {
     name: "markets",
     about: `order books with a thousand and with ${MARKET_ORDERS} resting orders, events and state tree included, without signatures`,
     relativeTo: "hash64Us",

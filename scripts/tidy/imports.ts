@@ -24,7 +24,7 @@ const PURE_FOLDERS = [
 const DOMAINS = ["consensus", "engine/mempool", "engine/sealing", "engine/builder", "ledger"];
 const ADAPTERS = ["storage", "p2p"];
 const UP_TO_NODE = [...PURE_FOLDERS, ...ADAPTERS, "command", "node"];
-const UP_TO_TESTNET = [...UP_TO_NODE, "client", "replicate", "command/sdk", "chaos", "simulator", "testnet"];
+const UP_TO_TESTNET = [...UP_TO_NODE, "client", "replicate", "sqlite", "command/sdk", "chaos", "simulator", "testnet"];
 
 /** What each folder may import; `typesOnly` through `import type` alone. Folders that are not named here have no place in the map. */
 const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; readonly typesOnly: readonly string[] }>> = {
@@ -37,9 +37,10 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   command: { values: ["types"], typesOnly: [] },
   node: { values: UP_TO_NODE, typesOnly: [] },
   client: { values: ["types", "crypto"], typesOnly: [] },
+  sqlite: { values: ["types", "crypto", "command"], typesOnly: [] },
   replicate: { values: ["types", "crypto", "client"], typesOnly: [] },
   "command/sdk": { values: [...UP_TO_NODE, "client"], typesOnly: [] },
-  chaos: { values: [...UP_TO_NODE, "client"], typesOnly: [] },
+  chaos: { values: [...UP_TO_NODE, "client", "sqlite"], typesOnly: [] },
   // The two drivers of chaos/ never import each other.
   simulator: { values: [...UP_TO_NODE, "client", "chaos"], typesOnly: [] },
   testnet: { values: [...UP_TO_NODE, "client", "chaos"], typesOnly: [] },

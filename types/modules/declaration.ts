@@ -61,6 +61,8 @@ export interface ModuleDeclaration extends CostDeclaration {
   /** For each error, what the sender can do about it. */
   readonly errors?: Named<string>;
   readonly queries?: Named<QueryDeclaration>;
+  /** QL11: for an application with a database, a hash of its scripts and its engine. Its last table then holds the pages. */
+  readonly database?: string | undefined;
   /** Only for modules that are older than the module tree: the root fields and operation kinds that they keep. */
   readonly legacy?: LegacyPlacement;
 }
@@ -114,6 +116,7 @@ export interface ModuleApi {
   readonly events: Named<Layout>;
   readonly errors: Named<ErrorApi>;
   readonly queries: Named<QueryApi>;
+  readonly database?: string | undefined;
   readonly legacy: LegacyPlacement | undefined;
   readonly costs: Costs;
   /** MK70: the versions that are derived from `added`, ascending. */
@@ -173,6 +176,7 @@ function apiOf(declaration: ModuleDeclaration, mistakes: string[]): ModuleApi {
     legacy,
     costs: costsOf(declaration),
     ...(replaces && { replaces }),
+    ...(declaration.database !== undefined && { database: declaration.database }),
     ...(earlier && { earlier }),
   };
   return { ...api, bytes: canonicalBytes(api) };
@@ -219,6 +223,7 @@ function canonicalBytes(api: Omit<ModuleApi, "bytes">): Uint8Array {
     layoutsOf(api.operations),
     layoutsOf(api.events),
     Object.keys(api.errors),
+    ...(api.database === undefined ? [] : [["database", api.database]]),
   ];
   return encodeUtf8(JSON.stringify([...head, ...sections]));
 }

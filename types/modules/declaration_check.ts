@@ -58,7 +58,7 @@ const isSchema = (value: unknown): value is Unchecked => isRecord(value) && type
 /** `keys`: the keys that the declaration may have. */
 export function findMistakes(
   declaration: unknown,
-  keys: readonly string[] = [...DECLARATION_KEYS, "needs", "legacy", "added", "replaces"],
+  keys: readonly string[] = [...DECLARATION_KEYS, "needs", "legacy", "added", "replaces", "database"],
   tablesMax = limits.TABLES_MAX,
 ): string[] {
   if (!isRecord(declaration)) return ["expected an object such as { name, tables, operations }"];

@@ -27,6 +27,7 @@ export const declarationSchema = t
     parameters: fields,
     tables: t.list(table, FIRST_TABLES_MAX),
     furtherTables: t.optional(t.list(table, TABLES_MAX - FIRST_TABLES_MAX)),
+    database: t.optional(t.hash).describe("For an application with an SQL database, a hash of its scripts and its engine."),
     operations: t.list(layout, OPERATIONS_MAX),
     events: t.list(layout, EVENTS_MAX),
     errors: t.list(t.object({ name: t.string, advice: t.string }), ERRORS_MAX),
@@ -57,6 +58,7 @@ export function declarationToJson(api: ModuleApi): DeclarationJson {
     tables: tables.slice(0, FIRST_TABLES_MAX),
     // MK15: released clients refuse a longer list, and with it all modules of the chain.
     ...(tables.length > FIRST_TABLES_MAX && { furtherTables: tables.slice(FIRST_TABLES_MAX) }),
+    ...(api.database !== undefined && { database: api.database }),
     operations: layoutsOf(api.operations),
     events: layoutsOf(api.events),
     errors: Object.values(api.errors).map(({ name, advice }) => ({ name, advice })),
@@ -95,6 +97,7 @@ export function declarationFromJson(json: unknown): { readonly api: ModuleApi } 
         depth,
         ordered,
       })),
+      database: read.database,
       operations: byName(read.operations, ({ fields }) => fieldsOf(fields)),
       events: byName(read.events, ({ fields }) => fieldsOf(fields)),
       errors: byName(read.errors, ({ advice }) => advice),

@@ -4,11 +4,12 @@
 
 import type { WorkloadOperation } from "../../../ledger/modules/chaos_definition.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { Fields, Layout, ModuleApi, Values } from "../../../types/modules/declaration.ts";
+import type { Fields, Layout, ModuleApi, TableApi, Values } from "../../../types/modules/declaration.ts";
 import type { Field } from "../../../types/schema/index.ts";
 import type { Stream } from "../../trace/streams.ts";
 import { sampleField } from "../random_values.ts";
-import type { CopiedState, Row } from "./state.ts";
+import { fieldsLike, fittedTo } from "./sql_state.ts";
+import { type CopiedState, ownTablesOf, type Row } from "./state.ts";
 
 export interface DrawRequest {
   readonly stream: Stream;
@@ -51,13 +52,13 @@ export class Draws {
   readonly #api: ModuleApi;
   readonly #accounts: readonly string[];
   /** The names of all fields of keys. */
-  readonly #keyNames: readonly string[];
+  readonly #keyNames: Set<string>;
   readonly #recent: Seen[] = [];
 
   constructor(api: ModuleApi, accounts: readonly string[]) {
     this.#api = api;
     this.#accounts = accounts;
-    this.#keyNames = [...new Set(Object.values(api.tables).flatMap(({ key }) => Object.keys(key.fields)))];
+    this.#keyNames = new Set(ownTablesOf(api).flatMap(({ key }) => Object.keys(key.fields)));
   }
 
   /** Remembers an input or an event. */
@@ -87,11 +88,12 @@ export class Draws {
   }
 
   #rowsOf({ stream, state }: DrawRequest): Seen[] {
-    return Object.values(this.#api.tables).flatMap(({ name, key, value }) => {
-      const rows = state.rows[name] ?? [];
+    return Object.entries(state.rows).flatMap(([name, rows]) => {
+      const table = this.#api.tables[name];
+      for (const column of Object.keys(rows[0]?.key ?? {})) this.#keyNames.add(column);
       const start = rows.length > ROWS_MAX ? stream.below(rows.length - ROWS_MAX + 1) : 0;
       return rows.slice(start, start + ROWS_MAX).map((row) => {
-        const seen = seenRows.get(row) ?? seenOf({ ...value.fields, ...key.fields }, { ...row.value, ...row.key });
+        const seen = seenRows.get(row) ?? seenOfRow(row, table);
         seenRows.set(row, seen);
         return seen;
       });
@@ -106,7 +108,7 @@ export class Draws {
   }
 
   #sharesKey(left: Seen, right: Seen): boolean {
-    const shared = this.#keyNames.filter((name) => left.values.has(name) && right.values.has(name));
+    const shared = [...this.#keyNames].filter((name) => left.values.has(name) && right.values.has(name));
     return shared.length > 0 && shared.every((name) => String(left.values.get(name)?.value) === String(right.values.get(name)?.value));
   }
 
@@ -119,7 +121,8 @@ export class Draws {
 
   #drawField(name: string, field: Field<unknown>, context: Context): unknown {
     const { stream, state } = context;
-    const reused = reuse(name, field, context);
+    const found = reuse(name, field, context);
+    const reused = this.#api.database === undefined ? found : fittedTo(field, found);
     const value = stream.chance(NEIGHBOUR_CHANCE) ? neighbourOf(reused, stream) : reused;
     if (value !== undefined && field.check(value) === undefined) return value;
     return sampleField(field.kind, { stream, accounts: this.#accounts, now: () => state });
@@ -155,6 +158,12 @@ function reuse(name: string, { kind: { type } }: Field<unknown>, { stream, state
 function neighbourOf(value: unknown, stream: Stream): unknown {
   const step = stream.pick([-1, 1]);
   return typeof value === "number" ? value + step : typeof value === "bigint" ? value + BigInt(step) : value;
+}
+
+/** An SQL table has no declaration. */
+function seenOfRow({ key, value }: Row, table: TableApi | undefined): Seen {
+  const values = { ...value, ...key };
+  return seenOf(table === undefined ? fieldsLike(values) : { ...table.value.fields, ...table.key.fields }, values);
 }
 
 function seenOf(fields: Fields, given: Values): Seen {

@@ -4,6 +4,7 @@
 import type { Fields, ModuleApi, QueryApi, Values } from "../../../types/modules/declaration.ts";
 import { createStream } from "../../trace/streams.ts";
 import { sampleField } from "../random_values.ts";
+import { fieldsLike } from "./sql_state.ts";
 import { idOf, type Rows } from "./state.ts";
 
 /** An operation's input, or a table's row. */
@@ -18,8 +19,10 @@ const NOBODY = "1".repeat(64);
 
 /** The block's inputs and the first rows of each table take turns, since only the first examples are used. */
 export function examplesOf(api: ModuleApi, inputs: readonly Example[], rows: Rows): readonly Example[] {
-  const ofRows = Object.values(api.tables).map(({ name, key }) =>
-    (rows[name] ?? []).slice(0, QUERY_INPUTS_MAX).map((row) => ({ fields: key.fields, values: { ...row.value, ...row.key } })),
+  const ofRows = Object.entries(rows).map(([name, own]) =>
+    own
+      .slice(0, QUERY_INPUTS_MAX)
+      .map(({ key, value }) => ({ fields: api.tables[name]?.key.fields ?? fieldsLike(key), values: { ...value, ...key } })),
   );
   const sources = [inputs.slice(0, QUERY_INPUTS_MAX / 2), ...ofRows];
   return Array.from({ length: QUERY_INPUTS_MAX }, (_, turn) => sources.flatMap((source) => source[turn] ?? [])).flat();

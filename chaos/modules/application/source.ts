@@ -3,6 +3,7 @@
 
 import { CommandFailure } from "../../../command/failure.ts";
 import type { Random, WorkloadOperation } from "../../../ledger/modules/chaos_definition.ts";
+import { NO_DATABASE } from "../../../ledger/modules/database.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Layout, ModuleApi } from "../../../types/modules/declaration.ts";
@@ -70,13 +71,15 @@ export class OperationSource {
   }
 
   /** The state may name an owner that the run cannot sign for, so such an operation is left out. */
-  #ask({ stream, state: { height, timeMs, tables } }: DrawRequest): readonly WorkloadOperation[] {
+  #ask({ stream, state: { height, timeMs, tables, db } }: DrawRequest): readonly WorkloadOperation[] {
     const { api, chaos } = this.#application;
+    // No state has been read yet.
+    if (api.database !== undefined && db === NO_DATABASE) return [];
     const accounts = [...this.#options.accounts] as [AccountId, ...AccountId[]];
     let result: unknown;
     try {
       this.#memory ??= { value: chaos?.memory?.() };
-      result = chaos?.workload?.({ random: randomOf(stream), accounts, height, timeMs, tables, memory: this.#memory.value });
+      result = chaos?.workload?.({ random: randomOf(stream), accounts, height, timeMs, tables, db, memory: this.#memory.value });
     } catch (error) {
       throw new WorkloadError(api, `threw at height ${height}: ${describeThrow(error)}`);
     }

@@ -3,9 +3,12 @@
 
 import type { ApplicationState } from "../../../ledger/modules/chaos_definition.ts";
 import type { TableReader } from "../../../ledger/modules/context.ts";
+import { NO_DATABASE } from "../../../ledger/modules/database.ts";
 import { PAGE_ENTRIES_MAX } from "../../../ledger/modules/limits.ts";
+import { PAGES_TABLE, type PageSource, pageOfRow } from "../../../types/modules/database.ts";
 import type { Fields, ModuleApi, Named, TableApi, Values } from "../../../types/modules/declaration.ts";
 import { compareKeys, type Entry, type ModelTable } from "../model_table.ts";
+import { sqlRowsOf, sqlViewOf } from "./sql_state.ts";
 
 export interface Row {
   /** Equal for equal keys of a table. */
@@ -14,7 +17,7 @@ export interface Row {
   readonly value: Values;
 }
 
-/** By table, in the table's order. */
+/** By table, in the table's order. A database has its SQL tables here, in place of its pages. */
 export type Rows = Named<readonly Row[]>;
 
 export interface CopiedState extends ApplicationState {
@@ -27,6 +30,20 @@ export const WORKLOAD_ROWS_MAX = 4_096;
 /** A change replaces an entry of the model, so a row that has not changed stays the same object. */
 const decoded = new WeakMap<Entry, Row>();
 
+/** The pages that the SQL rows among some rows were read from. */
+const pagesOfRows = new WeakMap<Rows, PageSource["pageOf"]>();
+
+/** The declared tables, without that of a database's pages. */
+export const ownTablesOf = ({ tables, database }: ModuleApi): readonly TableApi[] =>
+  Object.values(tables).filter(({ name }) => database === undefined || name !== PAGES_TABLE);
+
+/** Adds the rows of the database that has these pages. */
+export function withSqlRows(own: Rows, pageOf: PageSource["pageOf"], rowsMax: number): Rows {
+  const rows = { ...own, ...sqlRowsOf(pageOf, rowsMax) };
+  pagesOfRows.set(rows, pageOf);
+  return rows;
+}
+
 export const idOf = (fields: Fields, values: Values): string => JSON.stringify(Object.keys(fields).map((name) => String(values[name])));
 
 export const rowOf = (table: TableApi, { key, value }: Omit<Row, "id">): Row => ({
@@ -36,9 +53,11 @@ export const rowOf = (table: TableApi, { key, value }: Omit<Row, "id">): Row => 
 });
 
 /** A table that `rows` lacks is empty. */
-export function copyOf(api: ModuleApi, { height, timeMs, rows }: Omit<CopiedState, "tables">): CopiedState {
-  const tables = Object.values(api.tables).map((table) => [table.name, readerOf(table, rows[table.name] ?? [])]);
-  return { height, timeMs, rows, tables: Object.fromEntries(tables) };
+export function copyOf(api: ModuleApi, { height, timeMs, rows }: Omit<CopiedState, "tables" | "db">): CopiedState {
+  const pageOf = pagesOfRows.get(rows);
+  const db = pageOf === undefined ? NO_DATABASE : sqlViewOf(pageOf, timeMs);
+  const tables = ownTablesOf(api).map((table) => [table.name, readerOf(table, rows[table.name] ?? [])]);
+  return { height, timeMs, rows, db, tables: Object.fromEntries(tables) };
 }
 
 export function rowsOfLedger({ api, tables }: { readonly api: ModuleApi; readonly tables: Named<TableReader> }, rowsMax: number): Rows {
@@ -52,10 +71,16 @@ export function rowsOfLedger({ api, tables }: { readonly api: ModuleApi; readonl
     } while (cursor !== undefined && rows.length < rowsMax);
     return rows;
   };
-  return Object.fromEntries(Object.values(api.tables).map((table) => [table.name, read(table)]));
+  const own = Object.fromEntries(ownTablesOf(api).map((table) => [table.name, read(table)]));
+  if (api.database === undefined) return own;
+  const pages = tables[PAGES_TABLE] as TableReader;
+  const pageOf = (page: number): Uint8Array => pageOfRow(pages.get({ page }) as Values);
+  // Only a copy of all rows is kept beyond the next block.
+  const copies = Number.isFinite(rowsMax) ? [] : Array.from({ length: pages.count }, (_, page) => pageOf(page));
+  return withSqlRows(own, (page) => copies[page] ?? pageOf(page), rowsMax);
 }
 
-export function rowsOfModel(tables: readonly ModelTable[], rowsMax: number): Rows {
+export function rowsOfModel(module: { readonly api: ModuleApi; readonly tables: readonly ModelTable[] }, rowsMax: number): Rows {
   const read = ({ api, order, entries }: ModelTable): Row[] => {
     const present = api.ordered ? order.slice(0, rowsMax).map((position) => entries[position] as Entry) : entries.filter((each) => !!each);
     return present.slice(0, rowsMax).map((entry) => {
@@ -66,7 +91,10 @@ export function rowsOfModel(tables: readonly ModelTable[], rowsMax: number): Row
       return row;
     });
   };
-  return Object.fromEntries(tables.map((table) => [table.api.name, read(table)]));
+  const own = Object.fromEntries(ownTablesOf(module.api).map(({ name, number }) => [name, read(module.tables[number] as ModelTable)]));
+  if (module.api.database === undefined) return own;
+  const pages = (module.tables.at(-1) as ModelTable).entries.slice();
+  return withSqlRows(own, (page) => (pages[page] as Entry).value, rowsMax);
 }
 
 function readerOf(table: TableApi, rows: readonly Row[]): TableReader {

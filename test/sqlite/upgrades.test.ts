@@ -1,0 +1,118 @@
+/** QL9 to QL11: the schema changes by a plan, and loses no row unless the version says so. */
+
+import t from "tap";
+import { declarationHashOf } from "../../crypto/table_proof.ts";
+import { declarationFromJson, declarationToJson } from "../../types/modules/declaration_json.ts";
+import { openLab, versionOf } from "./chain.ts";
+
+const FIRST = `CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT); CREATE TABLE empty (a);
+  CREATE TABLE tags (note REFERENCES notes ON DELETE CASCADE, tag)`;
+const previous = versionOf(FIRST);
+const COUNTS = "SELECT (SELECT count(*) FROM notes) AS notes, (SELECT count(*) FROM tags) AS tags";
+const rebuilding = (select) => `CREATE TABLE copy (id INTEGER PRIMARY KEY, text TEXT NOT NULL) STRICT; INSERT INTO copy ${select};
+  DROP TABLE notes; ALTER TABLE copy RENAME TO notes`;
+
+async function filled() {
+  const lab = await openLab(previous);
+  lab.run("INSERT INTO notes VALUES (1, 'a'), (2, 'a'), (3, 'b')");
+  lab.run("INSERT INTO tags VALUES (1, 'x'), (3, 'y')");
+  return lab;
+}
+
+t.test("QL9: a script runs before activate and keeps the rows; a new chain runs all scripts", async (t) => {
+  const script = "ALTER TABLE notes ADD size INTEGER NOT NULL DEFAULT 0 CHECK (size >= 0); CREATE INDEX by_size ON notes (size)";
+  const second = versionOf(script, {}, { previous, activate: ({ db }) => db.run("UPDATE notes SET size = id * 10") });
+  const { chain, rows } = await filled();
+  t.strictSame(rows("SELECT * FROM notes WHERE id = 3"), [{ id: 3, text: "b" }]);
+  chain.upgrade(second);
+  t.strictSame(rows("SELECT * FROM notes WHERE id = 3"), [{ id: 3, text: "b", size: 30 }]);
+  const third = versionOf(script, {}, { previous: second });
+  chain.upgrade(third);
+  t.strictSame(rows(COUNTS), [{ notes: 3, tags: 2 }], "the same script does not run again");
+  const schema = "SELECT sql FROM sqlite_schema";
+  t.strictSame((await openLab(third)).rows(schema), rows(schema));
+});
+
+const KEEPING = {
+  "a rebuilt table that others refer to": rebuilding("SELECT * FROM notes"),
+  "a table that is renamed, copied and dropped": "ALTER TABLE tags RENAME TO old; CREATE TABLE tags AS SELECT * FROM old; DROP TABLE old",
+  "a table of its own that it drops again": "CREATE TABLE helper (a); INSERT INTO helper VALUES (1); DROP TABLE helper",
+  "a written table that is renamed": "INSERT INTO empty VALUES (1); ALTER TABLE empty RENAME TO full; ALTER TABLE tags DROP tag",
+  "views and triggers": "CREATE VIEW v AS SELECT 1; CREATE TRIGGER g AFTER INSERT ON tags BEGIN SELECT 1; END; DROP VIEW v; DROP TRIGGER g",
+};
+
+for (const [name, script] of Object.entries(KEEPING)) {
+  t.test(`QL10: it may have ${name}`, async (t) => {
+    const { chain, rows } = await filled();
+    chain.upgrade(versionOf(script, {}, { previous }));
+    t.strictSame(rows(COUNTS), [{ notes: 3, tags: 2 }]);
+  });
+}
+
+const FAILING = [
+  ["ALTER TABLE notes ADD size; CREATE UNIQUE INDEX once ON notes (text)", /script of version 2: UNIQUE constraint failed/],
+  ["DROP TABLE tags", /it drops the table tags; .*discards: \["tags"\]/],
+  ["DROP TABLE empty", /it drops the table empty/],
+  ["ALTER TABLE tags RENAME TO old; DROP TABLE old", /it drops the table tags/],
+  ["DROP TABLE tags; CREATE TABLE tags (note, tag, more)", /keeps 0 of the 2 rows of tags/],
+  ["DELETE FROM TAGS", /keeps 0 of the 2 rows of tags/],
+  ["UPDATE OR REPLACE notes SET id = 1 WHERE id = 2", /keeps 2 of the 3 rows of notes/],
+  [rebuilding("SELECT * FROM notes WHERE id <> 2"), /keeps 2 of the 3 rows of notes/],
+  [rebuilding("SELECT id + 10, text FROM notes"), /rows of tags refer to rows that no longer exist/],
+  ["DELETE FROM notes WHERE id = 1", /keeps 1 of the 2 rows of tags/, { discards: ["notes"] }],
+  ["DROP TABLE notes", /tags refers to the table notes, which does not exist/, { discards: ["notes"] }],
+  ["SELECT 1", /discards names tag, which is no table/, { discards: ["tag"] }],
+  ["WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT zeroblob(900000) || i FROM n ORDER BY 1", /workExceeded/],
+  ...["COMMIT", "PRAGMA writable_schema = ON", "ANALYZE", "CREATE TEMP TABLE a (b)", "CREATE VIRTUAL TABLE a USING fts5 (b)"].map(
+    (script) => [script, /a script cannot use/],
+  ),
+  ["CREATE TABLE a (b CHECK (b > random()))", /random\(\) is not allowed/],
+];
+
+t.test("QL9, QL10: a script that fails or loses rows drops the plan, and the old version goes on", async (t) => {
+  for (const [script, message, options] of FAILING) {
+    const { chain, rows, run } = await filled();
+    t.throws(() => chain.upgrade(versionOf(script, options, { previous })), message, script);
+    t.equal(run("INSERT INTO notes VALUES (4, 'c')").value, 1);
+    t.strictSame(rows(COUNTS), [{ notes: 4, tags: 2 }]);
+  }
+});
+
+t.test("QL10: discards allows the loss; the database itself goes only with replaces", async (t) => {
+  const { chain, rows } = await filled();
+  const second = versionOf("DELETE FROM notes WHERE id = 1; DROP TABLE empty", { discards: ["notes", "tags", "empty"] }, { previous });
+  chain.upgrade(second);
+  t.strictSame(rows(COUNTS), [{ notes: 2, tags: 1 }]);
+  const dropped = versionOf(undefined, {}, { previous: second });
+  t.throws(() => chain.upgrade(dropped), /lacks the table sqlPages/);
+  const other = await filled();
+  const without = versionOf(undefined, {}, { previous, replaces: { sqlPages: "discarded" } });
+  other.chain.upgrade(without);
+  other.chain.upgrade(versionOf("CREATE TABLE notes (a)", {}, { previous: without }));
+  t.strictSame(other.rows("SELECT name FROM sqlite_schema"), [{ name: "notes" }]);
+});
+
+t.test("QL8: a version raises the limit, and a lower one loses nothing", async (t) => {
+  const small = versionOf(FIRST, { mebibytesMax: 1 });
+  const { chain, run } = await openLab(small);
+  const add = () => run("INSERT INTO empty VALUES (zeroblob(700000))").result;
+  t.strictSame([add(), add()], ["ok", "tableFull"]);
+  const large = versionOf("", { mebibytesMax: 2 }, { previous: small });
+  chain.upgrade(large);
+  t.strictSame([add(), add()], ["ok", "tableFull"]);
+  chain.upgrade(versionOf("", { mebibytesMax: 1 }, { previous: large }));
+  t.strictSame([run("DELETE FROM empty").value, add(), add(), add()], [2, "ok", "ok", "tableFull"]);
+});
+
+t.test("QL11: the declaration's hash covers scripts and options, also of earlier versions, and its JSON keeps it", async (t) => {
+  const versions = [
+    versionOf("", {}, { previous }),
+    versionOf(" ", {}, { previous }),
+    versionOf("", { mebibytesMax: 5 }, { previous }),
+    versionOf("", { discards: ["tags"] }, { previous }),
+    versionOf("", {}, { previous: versionOf(`${FIRST};`) }),
+  ];
+  t.equal(new Set(versions.map(declarationHashOf)).size, versions.length);
+  t.equal(declarationHashOf(declarationFromJson(declarationToJson(previous)).api), declarationHashOf(previous));
+  t.equal(previous.database, "13d77b423504928e593892d837fa6d1b7ccd4d9ffc280d04b203d2285c2e33b8", "stored chains name this digest");
+});
