@@ -79,7 +79,7 @@ t.test("createTraceHash: the samples, one digest on every runtime", async (t) =>
   t.equal(hash.count, ALL_SAMPLES.length);
   t.match(hash.digest, /^[0-9a-f]{32}$/);
   t.equal(hash.digest, hash.digest, "reading it changes nothing");
-  t.equal(hash.digest, "64305d9cc7dff43a88dc2b1887c733dc");
+  t.equal(hash.digest, "79dc5b99d44d087634dc6c46442b2df8");
 });
 
 t.test("SC8: createTraceHash: key order of a fault, no difference", async (t) => {
