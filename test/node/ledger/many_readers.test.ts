@@ -28,7 +28,7 @@ t.test("TH2: a request for history holds no block while it waits for the next", 
   const blockAt = withQuestion(() => t.fail("blocked"), fewAtATime(8, copyOf));
   const history = { height: 2, find: () => [2, 1].map((height) => ({ height, index: 0 })) };
   const app = new Hono();
-  mountRoutes(app, historyRoutes({ blockAt, history, contents: () => undefined }));
+  mountRoutes(app, historyRoutes({ blockAt, history, proofs: { whenStored: () => undefined }, contents: () => undefined }));
   const statusOf = async () => (await app.request(`/v1/accounts/${"a".repeat(64)}/history`)).status;
   const statuses = Array.from({ length: requestCount }, statusOf);
   await allWait.promise;
