@@ -4,6 +4,7 @@
 
 import { type AssetInfo, fetchAssetCatalog, findAsset } from "../../client/catalog.ts";
 import type { Answer } from "../../client/http.ts";
+import { createJoiner } from "../../client/joiner.ts";
 import { openAccount, transfer } from "../../client/operations.ts";
 import type { Rpc } from "../../client/rpc.ts";
 import type { Sender } from "../../client/sender.ts";
@@ -12,6 +13,7 @@ import { formatUnits, InputError, parseUnits } from "../../client/units.ts";
 import { type AccountId, parseHash } from "../../types/ids.ts";
 import { FAUCET_AMOUNT, faucetRequest } from "../../types/rpc/faucet.ts";
 import { t } from "../../types/schema/index.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 
 /** Takes the JSON body of a request. Throws FaucetError. */
 export type Faucet = (body: unknown) => Promise<FaucetReceipt>;
@@ -46,13 +48,32 @@ export const FAUCET_REQUESTS_MAX = 64;
 const looseRequest = t.object({ account: t.string, amount: t.optional(t.json), asset: t.optional(t.json) });
 const FIELDS = Object.keys(faucetRequest.shape);
 
+/** Requests that wait together share a transaction, since a block takes few of one sender's. */
+const JOINED = { sizeMax: 256, underWayMax: 4 } as const;
+
+interface Funding {
+  readonly size: number;
+  readonly operations: readonly Operation[];
+}
+
+interface Chain extends FaucetOptions {
+  readonly readCatalog: () => ReturnType<typeof fetchAssetCatalog>;
+  readonly send: (funding: Funding) => ReturnType<typeof sendTogether>;
+}
+
 export function createFaucet(options: FaucetOptions): Faucet {
   let open = 0;
+  let reading: ReturnType<Chain["readCatalog"]> | undefined;
+  const chain: Chain = {
+    ...options,
+    readCatalog: () => (reading ??= fetchAssetCatalog(options.rpc.call).finally(() => (reading = undefined))),
+    send: createJoiner({ ...JOINED, send: (fundings: readonly Funding[]) => sendTogether(options, fundings) }),
+  };
   return async (body) => {
     if (open >= FAUCET_REQUESTS_MAX) throw new FaucetError("busy", `the faucet is working on ${open} requests; try again in a moment`);
     open++;
     try {
-      return await fund(options, body);
+      return await fund(chain, body);
     } catch (error) {
       throw error instanceof InputError ? new FaucetError("badRequest", error.message) : error;
     } finally {
@@ -61,10 +82,10 @@ export function createFaucet(options: FaucetOptions): Faucet {
   };
 }
 
-async function fund({ issuer, held, rpc, sender }: FaucetOptions, body: unknown): Promise<FaucetReceipt> {
+async function fund({ issuer, held, rpc, readCatalog, send }: Chain, body: unknown): Promise<FaucetReceipt> {
   const { account, amount, asset } = readRequest(body);
   if (account === issuer) throw new InputError("this account is the faucet itself");
-  const catalog = answered(await fetchAssetCatalog(rpc.call));
+  const catalog = answered(await readCatalog());
   const own = catalog.assets.filter((each) => each.issuer === issuer || each.asset === held);
   const wanted = asset === undefined ? own : [findAsset(catalog, asset)];
   const foreign = wanted.find((each) => !own.includes(each));
@@ -75,19 +96,28 @@ async function fund({ issuer, held, rpc, sender }: FaucetOptions, body: unknown)
   const unopened = wanted.filter((_, index) => answered(balances[index] as (typeof balances)[number]).available === undefined);
   const openings = unopened.map(({ asset }) => openAccount({ account, asset }));
   const transfers = payments.map(({ asset, units }) => transfer({ to: account, asset, amount: units }));
-  const transaction = await sender.prepare([...openings, ...transfers], { isSealed: false });
+  const funding = { size: openings.length + transfers.length, operations: [...openings, ...transfers] };
+  const { hash, status, fundings } = await send(funding);
+  const { height, codeName, operationCodeNames } = status;
+  const end = fundings.slice(0, fundings.indexOf(funding) + 1).reduce((sum, { size }) => sum + size, 0);
+  // An opening fails harmlessly if another request has opened the account in the meantime.
+  const ofTransfers = operationCodeNames.slice(end - transfers.length, end);
+  const failed = operationCodeNames.length === 0 ? codeName : ofTransfers.find((name) => name !== "ok");
+  if (failed !== undefined) throw new InputError(`the chain refused the transfer: ${failed}`);
+  const sent = payments.map(({ asset, symbol, decimals, units }) => ({ asset, symbol, amount: formatUnits(units, decimals) }));
+  return { account, hash, height, sent };
+}
+
+async function sendTogether({ rpc, sender }: FaucetOptions, fundings: readonly Funding[]) {
+  const operations = fundings.flatMap((each) => each.operations);
+  const transaction = await sender.prepare(operations, { isSealed: false });
   if ("type" in transaction) throw new FaucetError("notExecuted", `nothing was sent (${transaction.reason})`);
   const result = await sender.follow(transaction, { via: rpc });
   if (result.type !== "executed") {
     const advice = '"sealstone testnet status" shows whether blocks become final';
     throw new FaucetError("notExecuted", `the transfer has not been executed, though it still may be; ${advice}`);
   }
-  const { height, codeName, operationCodeNames } = result.status;
-  // An opening fails harmlessly if another request has opened the account in the meantime.
-  const failed = operationCodeNames.length === 0 ? codeName : operationCodeNames.slice(openings.length).find((name) => name !== "ok");
-  if (failed !== undefined) throw new InputError(`the chain refused the transfer: ${failed}`);
-  const sent = payments.map(({ asset, symbol, decimals, units }) => ({ asset, symbol, amount: formatUnits(units, decimals) }));
-  return { account, hash: (result.transaction ?? transaction).hash, height, sent };
+  return { hash: (result.transaction ?? transaction).hash, status: result.status, fundings };
 }
 
 function readRequest(body: unknown): { readonly account: AccountId; readonly amount: string | number; readonly asset?: string | number } {

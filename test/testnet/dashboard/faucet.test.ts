@@ -69,6 +69,13 @@ t.test("faucet: by default 1000 of each of its assets, opening only what is not 
   }
 });
 
+t.test("TN23: requests that wait together share a transaction, and each gets its own result", async (t) => {
+  const { faucet, sent } = createFixture(async () => executed("ok", "accountExists", "ok", "ok", "overflow"));
+  const results = await Promise.allSettled(["USD", "ETH", "ETH"].map((asset) => faucet({ account, asset })));
+  t.equal(sent.length, 1);
+  t.match(results, [{ status: "fulfilled" }, { status: "fulfilled" }, { reason: { message: /refused the transfer: overflow/ } }]);
+});
+
 t.test("TN23: a bad or excessive request is refused, and nothing is sent", async (t) => {
   const { faucet, sent } = createFixture();
   for (const [body, message] of [
