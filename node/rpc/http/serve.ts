@@ -39,6 +39,15 @@ export function serve<R extends Route>(route: R, handler: Handler<R>): ServedRou
   };
 }
 
+/** For a large response that never changes. It is written once, at the first request. */
+export function serveConstant<R extends Route>(route: R, valueOf: () => ResponseOf<R>): ServedRoute {
+  let text: string | undefined;
+  return serve(route, (_, context) => {
+    text ??= JSON.stringify(route.response.write(valueOf()));
+    return context.body(text, 200, { "content-type": "application/json" });
+  });
+}
+
 /** Of two routes that match a request, the earlier one handles it. */
 export function mountRoutes(app: Hono, routes: MountedRoutes): void {
   for (const each of routes) {

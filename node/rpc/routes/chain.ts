@@ -14,7 +14,7 @@ import { genesisToJson } from "../../config/genesis_file.ts";
 import { ask } from "../../threads/ask.ts";
 import type { BlockOutline, NodeCore, StoredBlock } from "../core.ts";
 import { busy, failureResponse, notFound, pruned } from "../http/errors.ts";
-import { type ServedRoute, serve } from "../http/serve.ts";
+import { type ServedRoute, serveConstant } from "../http/serve.ts";
 import { serveStored } from "../http/serve_stored.ts";
 import { nameResults } from "../modules/results.ts";
 import { type BlockSummary, summaryOf } from "../readers/block_summaries.ts";
@@ -28,7 +28,7 @@ const NO_COMMIT_YET = {
 };
 
 export const chainRoutes = (core: NodeCore): ServedRoute[] => [
-  serve(genesisRoute, () => ({ chainId: core.chainId, genesis: genesisToJson(core.genesis) })),
+  serveConstant(genesisRoute, () => ({ chainId: core.chainId, genesis: genesisToJson(core.genesis) })),
 
   serveStored(core, blocksRoute, async ({ from, count }) => {
     const first = Height.of(Math.max(1, from));
