@@ -71,21 +71,34 @@ export async function startLedgerHost(options: HostOptions, cleanups: Cleanup[])
   const startDue = (): void => application.ledger && proofVerifiers.startDue(application.ledger.modules);
   startDue();
   application.listen({ onExecuted: startDue });
-  application.onCertifiedRead?.(options.onHeaderWanted);
-  requestHeadersWhenIdle(application, options.onHeaderWanted, cleanups);
+  requestHeaders(application, options.onHeaderWanted, cleanups);
   return new Host(options, { parts, chain, application, shardWorkers }, cleanups);
 }
 
-/** A read is answered before the header that it requests. So without this, a program that starts after another one's unproven sealed
- *  transaction would read the state before it. The replica ignores the request unless a sealed block lacks its header (CL32). */
-export function requestHeadersWhenIdle(application: NodeApplication, request: HostOptions["onHeaderWanted"], cleanups: Cleanup[]): void {
+/** CL32: a read of a proof requests a header, which the replica makes only if a block lacks one.
+ *
+ *  The read is answered before that header. So a quiet chain gets a request too, or a program that starts after another one's unproven
+ *  sealed transaction would read the state before it. After open transactions a read counts only on a quiet chain, since on a busy one
+ *  the next transaction would wait behind the empty block. */
+export function requestHeaders(application: NodeApplication, request: HostOptions["onHeaderWanted"], cleanups: Cleanup[]): void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isStopped = false;
+  let block = { isRead: false, isQuiet: false };
+  const requestAt = (height: Height): void => request(height, block.isRead && block.isQuiet ? { isAwaited: true } : undefined);
+  application.onCertifiedRead?.((height, how) => {
+    block.isRead = true;
+    if (how === undefined) requestAt(height);
+    else request(height, how);
+  });
   application.listen({
     onExecuted({ height }) {
-      const requestIdleHeader = (): void => request(height);
+      function noteQuiet(): void {
+        block.isQuiet = true;
+        requestAt(height);
+      }
+      block = { isRead: false, isQuiet: false };
       clearTimeout(timer);
-      if (!isStopped) timer = setTimeout(requestIdleHeader, QUIET_MS);
+      if (!isStopped) timer = setTimeout(noteQuiet, QUIET_MS);
     },
   });
   function stop(): void {

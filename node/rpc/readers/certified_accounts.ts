@@ -8,7 +8,7 @@
  *
  *  CL32: a read of the certified state asks for a header. Only one follows a sealed block. So consecutive states are frozen from that
  *  block on, until one of them is certified. Where that was not done, during a rest or a replay, the state is frozen before a small block.
- *  After open transactions only a reader that waits asks, and the state is frozen only before an empty block.
+ *  After open transactions the state is frozen only before an empty block.
  *
  *  FF14: with fast finality few headers have a CC, so the newest state under one is kept too. Under load those headers name multiples of
  *  16, which are frozen as they are executed. A Byzantine leader can make them name a later height, so after a miss the next few are

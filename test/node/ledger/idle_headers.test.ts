@@ -2,13 +2,13 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
-import { requestHeadersWhenIdle } from "../../../node/ledger/host.ts";
+import { requestHeaders } from "../../../node/ledger/host.ts";
 
 t.test("CL32: only the last of several blocks requests a header, and none does after the shutdown", async (t) => {
   const listeners = [];
   const requested = [];
   const cleanups = [];
-  requestHeadersWhenIdle({ listen: (listener) => listeners.push(listener) }, (height) => requested.push(height), cleanups);
+  requestHeaders({ listen: (listener) => listeners.push(listener) }, (height) => requested.push(height), cleanups);
   const execute = (height) => listeners[0].onExecuted({ height });
   execute(1);
   execute(2);

@@ -30,3 +30,12 @@ t.test("CL32: one empty block follows an unencrypted payment whose proof is awai
   const { height } = await client.pay({ ...payment, prove: false });
   t.equal(await restingHeight(), height);
 });
+
+t.test("CL32: a proven balance includes an unproven payment, whether it is read at once or on the quiet chain", async (t) => {
+  for (const pauseMs of [0, 3 * QUIET_MS]) {
+    const { height } = await client.pay({ ...payment, prove: false });
+    await sleep(pauseMs);
+    t.equal((await client.balance()).height, height);
+    t.equal(await restingHeight(), height + 1);
+  }
+});
