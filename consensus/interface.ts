@@ -243,6 +243,8 @@ export interface LeaderStatus {
   readonly isSlow: boolean;
   /** This node has stored evidence against it, in this epoch and since its start (R12). */
   readonly hasEquivocated?: true;
+  /** The first such evidence. */
+  readonly evidence?: Evidence;
 }
 
 /** The state of consensus for operators and the RPC, with what it waits for when there is no progress. */

@@ -97,8 +97,8 @@ export interface Machine {
   readonly wanted: Map<BlockHash, View>;
   /** Offenders already reported, with the view of the fault. */
   readonly accused: Map<ValidatorIndex, View>;
-  /** All validators reported in this epoch since the start. Only the status reads this. */
-  readonly equivocators: Set<ValidatorIndex>;
+  /** The first evidence against each validator, in this epoch and since the start. Only the status reads this. */
+  readonly equivocators: Map<ValidatorIndex, Evidence>;
   /** Validators that once sent a wrong signature. Their votes are verified one by one from then on. */
   readonly suspects: Set<ValidatorIndex>;
   /** The view of each validator's latest vote, for the status. */
@@ -304,7 +304,7 @@ export function reportEvidence(machine: Machine, evidence: Evidence): void {
   const view = evidence.type === "doubleVote" ? evidence.first.ballot.view : evidence.first.header.view;
   if (offender === machine.self || machine.accused.has(offender)) return;
   machine.accused.set(offender, view);
-  machine.equivocators.add(offender);
+  if (!machine.equivocators.has(offender)) machine.equivocators.set(offender, evidence);
   emit(machine, { type: "persistEvidence", evidence });
 }
 

@@ -67,7 +67,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     pendingCommits: new Set(certificates.quorums().flatMap(({ ballot }) => (ballot.view > finalHead.view ? ballot.view : []))),
     wanted: new Map(),
     accused: new Map(),
-    equivocators: new Set(),
+    equivocators: new Map(),
     suspects: new Set(),
     lastVoteViews: new Map(),
     pausesByParent: createBoundedMap(PAUSES_KEPT_MAX),

@@ -25,7 +25,10 @@ export function statusOf(machine: Machine): ConsensusStatus {
     highestCertifiedView: certificates.highestQuorum?.ballot.view ?? View.ZERO,
     deltaMs: pacemaker.deltaMs,
     proposalWaitMs: pacemaker.turn.proposalWaitMs,
-    leaders: pacemaker.leaders.map((leader) => (machine.equivocators.has(leader.validator) ? { ...leader, hasEquivocated: true } : leader)),
+    leaders: pacemaker.leaders.map((leader) => {
+      const evidence = machine.equivocators.get(leader.validator);
+      return evidence === undefined ? leader : { ...leader, hasEquivocated: true, evidence };
+    }),
     consecutiveTimeouts: pacemaker.consecutiveTimeouts,
     heardFrom: [...machine.lastVoteViews]
       .filter(([, view]) => view >= oldest)

@@ -1,6 +1,7 @@
 /** HC1 What clients have asked and were told, in the order of real time. */
 
 import { escapeControls } from "../../command/failure.ts";
+import { nameOf } from "../report/words.ts";
 import { nodeUtil } from "./node_util.ts";
 
 export interface Call<Input = unknown, Output = unknown> {
@@ -24,6 +25,8 @@ export interface Call<Input = unknown, Output = unknown> {
   readonly endedMs: number;
   /** It was invoked after all faults had ended. */
   readonly isAfterHeal: boolean;
+  /** The validators that responded to its own HTTP requests, in the order of their last responses. Absent if none did. */
+  readonly validators?: readonly number[];
 }
 
 /** In the order of invocation. */
@@ -31,10 +34,11 @@ export type History<Input = unknown, Output = unknown> = readonly Call<Input, Ou
 
 const VALUE_LENGTH_MAX = 70;
 
-/** As in `read('x') → 3`, on one line. */
-export function describeCall({ name, input, outcome, output, error = "" }: Call): string {
+/** As in `read('x') → 3 from V2`, on one line. */
+export function describeCall({ name, input, outcome, output, error = "", validators }: Call): string {
   const result = outcome === "ok" ? describeValue(output) : `${outcome} (${shortened(error)})`;
-  return `${name}(${input === undefined ? "" : describeValue(input)}) → ${result}`;
+  const source = validators === undefined ? "" : ` from ${validators.map(nameOf).join(", then ")}`;
+  return `${name}(${input === undefined ? "" : describeValue(input)}) → ${result}${source}`;
 }
 
 export const describeSpan = ({ invokedMs, endedMs }: Call): string =>

@@ -49,6 +49,8 @@ export interface RecorderOptions {
   readonly isHealed: () => boolean;
   /** Gets each assertion that fails inside a call, even after the call's deadline. */
   readonly onAssertion: (call: Pick<Call, "client" | "name" | "input">, assertion: object) => void;
+  /** Runs a call's function, and reports each validator that responds to it. */
+  readonly observe?: <Result>(act: () => Result, onResponse: (validator: number) => void) => Result;
   readonly limits: { readonly calls: number; readonly characters: number };
 }
 
@@ -61,7 +63,8 @@ type Result = Pick<EndedCall<unknown, unknown>, "outcome" | "output" | "error" |
 
 const unknownFor = (error: string): Result => ({ outcome: "unknown", output: undefined, error: error.slice(0, ERROR_LENGTH_MAX) });
 
-export function createRecorder({ signal: given, deadlineMs, nowMs, isHealed, onAssertion, limits }: RecorderOptions): Recorder {
+export function createRecorder(options: RecorderOptions): Recorder {
+  const { signal: given, deadlineMs, nowMs, isHealed, onAssertion, observe = (act) => act(), limits } = options;
   const full = new AbortController();
   const signal = AbortSignal.any([given, full.signal]);
   const calls: Call[] = [];
@@ -115,9 +118,20 @@ export function createRecorder({ signal: given, deadlineMs, nowMs, isHealed, onA
     const kept = keep(input, `the input of "${name}"`);
     signal.throwIfAborted();
     const begun = { client, name, input: kept?.value, invoked: events++, invokedMs: nowMs(), isAfterHeal: isHealed() };
-    const { thrown, ...result } = await resultOf(begun, act);
+    let validators: readonly number[] = [];
+    const onResponse = (validator: number): void => {
+      validators = [...validators.filter((each) => each !== validator), validator];
+    };
+    const { thrown, ...result } = await resultOf(begun, (givenUp) => observe(() => act(givenUp), onResponse));
     open.delete(client);
-    const at = calls.push({ ...begun, ...unknownFor("unrecorded"), ended: events++, endedMs: nowMs() }) - 1;
+    const at =
+      calls.push({
+        ...begun,
+        ...(validators.length > 0 && { validators }),
+        ...unknownFor("unrecorded"),
+        ended: events++,
+        endedMs: nowMs(),
+      }) - 1;
     characters += result.error?.length ?? 0;
     const output = keep(result.output, `the output of "${name}"`);
     if (output !== undefined) calls[at] = { ...(calls[at] as Call), ...result, output: output.value };

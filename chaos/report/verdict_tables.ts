@@ -23,7 +23,7 @@ export function effectsTable(faults: readonly FaultEffects[]): string {
     const counted = cell(describeCount(effects), count > 0 ? "good" : "open");
     return `<tr><th scope="row">${escapeMarkup(path)}</th>${cell(fault, "wide")}${counted}${cell(note, "wide")}</tr>`;
   });
-  return `<h2>Effects</h2>\n${table(["Entry", "Fault", "Effects", ""], rows)}`;
+  return `<h2>Effects</h2>\n${table(["Entry", "Fault, with its planned times", "Effects", ""], rows)}`;
 }
 
 /** `markupOf` may describe a check in place of its detail. */

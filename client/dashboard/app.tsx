@@ -1,11 +1,10 @@
 /** The frame of the page: its name, the navigation, and the open panel. */
 
-import { useEffect, useRef } from "preact/hooks";
-import { EXPLORER_PAGES, Explorer } from "./explorer/explorer.tsx";
-import { Faucet } from "./faucet.tsx";
+import { useEffect, useState } from "preact/hooks";
+import { createChainPanels } from "./chain_panels.ts";
 import type { Feed } from "./feed/feed.ts";
 import { troubleOf } from "./feed/verdict.ts";
-import { LazyPage } from "./lazy_panel.tsx";
+import { lazyPanel } from "./lazy_panel.tsx";
 import { Icon } from "./look/icon.tsx";
 import { Navigation } from "./navigation.tsx";
 import { Overview } from "./overview/overview.tsx";
@@ -15,34 +14,26 @@ import { useHold } from "./sending.ts";
 import { useStore } from "./store.ts";
 
 const OVERVIEW: Panel = { name: "Overview", group: undefined, pages: [""], show: (feed) => <Overview feed={feed} /> };
-const explorerWith = (panels: readonly Panel[]): Panel => ({
+const EXPLORER = lazyPanel({
   name: "Explorer",
   group: undefined,
-  pages: EXPLORER_PAGES,
-  show: (feed, at) => <Explorer feed={feed} route={at} panels={panels} />,
+  pages: ["blocks", "block", "transaction", "account"],
+  load: () => import("./explorer/explorer.tsx"),
 });
-const loadChaos = async () => ({ Page: (await import("./chaos/chaos.tsx")).Chaos });
-const CHAOS: Panel = {
-  name: "Chaos",
-  group: "Testnet",
-  pages: ["chaos"],
-  show: (feed, at) => <LazyPage key="Chaos" load={loadChaos} feed={feed} route={at} />,
-};
-const FAUCET: Panel = {
-  name: "Faucet",
-  group: "Testnet",
-  pages: ["faucet"],
-  show: (feed, { name }) => <Faucet key={name} feed={feed} account={name} />,
-};
+const CHAOS = lazyPanel({ name: "Chaos", group: "Testnet", pages: ["chaos"], isOfAllNodes: true, load: () => import("./chaos/chaos.tsx") });
+const FAUCET = lazyPanel({ name: "Faucet", group: "Testnet", pages: ["faucet"], load: () => import("./faucet.tsx") });
 
 export function App({ feed, panels }: { readonly feed: Feed; readonly panels: readonly Panel[] }) {
   const at = useStore(route);
+  const { verdict, nodes, hasMoney } = useStore(feed.state);
   useTitle(feed);
-  useHold(troubleOf(useStore(feed.state).verdict));
-  const ofTestnet = [...(feed.site.hasFaucet ? [FAUCET] : []), ...(feed.site.testnet === undefined ? [] : [CHAOS])];
-  const active = useActivePanels(feed, panels);
-  const parts = [OVERVIEW, explorerWith(active), ...active, ...ofTestnet];
-  const open = parts.find(({ pages }) => pages.includes(at.page)) ?? OVERVIEW;
+  useHold(troubleOf(verdict));
+  const [panelsOf] = useState(() => createChainPanels(panels));
+  const active = panelsOf(nodes.flatMap(({ status }) => status ?? []));
+  const ofTestnet = [...(feed.site.hasFaucet && hasMoney ? [FAUCET] : []), ...(feed.site.testnet === undefined ? [] : [CHAOS])];
+  const applications = active.filter(({ group }) => group === undefined);
+  const parts = [...new Set([...applications, OVERVIEW, EXPLORER, ...active, ...ofTestnet])];
+  const open = parts.find(({ pages }) => pages.includes(at.page) || pages.includes(`${at.page}/${at.name}`)) ?? OVERVIEW;
   return (
     <>
       <button type="button" class="skip" onClick={toContent}>
@@ -57,21 +48,10 @@ export function App({ feed, panels }: { readonly feed: Feed; readonly panels: re
         <Navigation panels={parts} open={open} />
       </header>
       <main id="main" tabIndex={-1}>
-        {open.show(feed, at)}
+        {open.show(feed, at, active)}
       </main>
     </>
   );
-}
-
-/** A panel stays once it was active, so it does not disappear while the nodes are down. */
-function useActivePanels(feed: Feed, panels: readonly Panel[]): readonly Panel[] {
-  const { nodes } = useStore(feed.state);
-  const active = useRef(new Set<Panel>()).current;
-  for (const panel of panels) {
-    const { isActive } = panel;
-    if (isActive === undefined || nodes.some(({ status }) => status !== undefined && isActive(status.json))) active.add(panel);
-  }
-  return panels.filter((panel) => active.has(panel));
 }
 
 /** A button rather than a link, because the URL fragment holds the route. */

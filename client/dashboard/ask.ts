@@ -1,12 +1,35 @@
-/** Requests to the origin that served the page. They return the JSON of a successful response, and otherwise undefined. */
+/** Requests to the origin that served the page. */
 
-import { request } from "../http.ts";
+import { NOT_SERVED } from "../../types/rpc/missing.ts";
+import { isOfNode, refusalOf, request } from "../http.ts";
 
 const DEADLINE_MS = 5_000;
 
-export async function ask(url: string, signal?: AbortSignal): Promise<unknown> {
+/** absent: the node itself says that it has no such thing. failed: nothing is known, and `why` follows the node's name in a sentence. */
+export type Lookup =
+  | { readonly type: "found"; readonly json: unknown }
+  | { readonly type: "absent" }
+  | { readonly type: "failed"; readonly why: string };
+
+export const NO_RESPONSE = "does not respond";
+
+export async function lookUp(url: string, signal?: AbortSignal): Promise<Lookup> {
   const answer = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: DEADLINE_MS, signal });
-  return answer.ok && answer.value.httpStatus < 300 ? answer.value.json : undefined;
+  if (!answer.ok) return { type: "failed", why: NO_RESPONSE };
+  const { httpStatus, json } = answer.value;
+  if (httpStatus < 300) return { type: "found", json };
+  const refusal = refusalOf(answer.value);
+  // A testnet responds in the place of a validator that is down.
+  if (refusal.type !== "refused" || !isOfNode(refusal) || refusal.code === "unreachable") return { type: "failed", why: NO_RESPONSE };
+  // The chain cannot have a thing whose name is malformed.
+  const isAbsent = (httpStatus === 404 || httpStatus === 400) && refusal.code !== NOT_SERVED;
+  return isAbsent ? { type: "absent" } : { type: "failed", why: `refuses to answer (${refusal.message})` };
+}
+
+/** The JSON of a successful response, and otherwise undefined. For callers that conclude nothing from undefined. */
+export async function ask(url: string, signal?: AbortSignal): Promise<unknown> {
+  const found = await lookUp(url, signal);
+  return found.type === "found" ? found.json : undefined;
 }
 
 /** Any finite number. */

@@ -7,7 +7,7 @@ export function Navigation({ panels, open }: { readonly panels: readonly Panel[]
   const frame = useRef<HTMLElement>(null);
   useEffect(() => closeMenusOf(frame.current as HTMLElement), []);
   const linkOf = (panel: Panel) => (
-    <a key={panel.name} href={`#/${panel.pages[0]}`} aria-current={panel === open ? "page" : undefined}>
+    <a key={panel.pages[0]} href={`#/${panel.pages[0]}`} aria-current={panel === open ? "page" : undefined}>
       {panel.name}
     </a>
   );

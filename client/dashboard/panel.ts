@@ -7,16 +7,18 @@ import type { Route } from "./route.ts";
 import type { ModuleWording } from "./units.ts";
 
 /** The menus of the navigation, in their order. */
-export const PANEL_GROUPS = ["Trading", "Venue", "Network", "Apps", "Testnet"] as const;
+export const PANEL_GROUPS = ["Trading", "Venue", "Network", "Apps", "Modules", "Testnet"] as const;
 
 export interface Panel {
   readonly name: string;
-  /** The menu that lists it. Only the overview and the explorer stand outside the menus. */
+  /** The menu that lists it. Only the user's application, the overview and the explorer stand outside the menus. */
   readonly group: (typeof PANEL_GROUPS)[number] | undefined;
-  /** The routes (`#/PAGE`) that the panel shows. Its link leads to the first. */
+  /** The routes (`#/PAGE` or `#/PAGE/NAME`) that the panel shows. Its link leads to the first. */
   readonly pages: readonly string[];
-  readonly show: (feed: Feed, route: Route) => preact.JSX.Element;
-  /** Whether a node's `/v1/status` says that the chain has the module. Once true, the panel stays. Left out: the panel is always shown. */
+  readonly show: (feed: Feed, route: Route, panels: readonly Panel[]) => preact.JSX.Element;
+  /** The panel is shown once a node's status lists this module, which then gets no page derived from its declaration. */
+  readonly module?: string;
+  /** Decides by a node's `/v1/status` in place of `module`. */
   readonly isActive?: (status: JsonObject) => boolean;
   /** How the explorer describes the module's operations, while the panel is shown. Undefined if the node does not respond. */
   readonly fetchWording?: (call: CallRoute, signal: AbortSignal) => Promise<ModuleWording | undefined>;

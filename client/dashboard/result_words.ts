@@ -1,6 +1,6 @@
 /** LG14: says in a trader's words why an action has failed, and what to do. A node's own advice is for programs, and is never shown. */
 
-import { spelledOut } from "./explorer/reasons.ts";
+import { spelledOut } from "./words.ts";
 
 /** By the name of a result code, a refusal or a module's error. Names that share a message are separated by spaces. */
 export type Words = Readonly<Record<string, string>>;

@@ -30,9 +30,13 @@ export const refusalToSend = (): Done | undefined => (holdCount.value === 0 ? un
 
 /** Runs a task that sends something. One that `mayRunLate` is sent also while the page is not live: it neither trades nor moves money,
  *  and a user who cancels an order or ends a thief's session needs it in the first block after a halt. */
-export async function sendTask<Result extends Done>(node: string, task: Task, { mayRunLate = false } = {}): Promise<Result | Done> {
+export async function sendTask<Result extends Done>(
+  node: string,
+  task: Task,
+  { mayRunLate = false, check }: { readonly mayRunLate?: boolean | undefined; readonly check?: string } = {},
+): Promise<Result | Done> {
   const refusal = mayRunLate ? undefined : refusalToSend();
   if (refusal !== undefined) return refusal;
   const result = await runTask<Result>(node, task);
-  return "isDone" in result ? result : interrupted(result);
+  return "isDone" in result ? result : interrupted(result, check);
 }

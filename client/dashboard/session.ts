@@ -44,8 +44,8 @@ export function useSession(): Session {
   return session;
 }
 
-/** For a task that has ended without a result, so that nobody knows whether it has sent something. */
-export const interrupted = ({ text }: Pick<Done, "text">): Done => ({
+/** For a task that has ended without a result, so that nobody knows whether it has sent something. `check` is where the user can find out. */
+export const interrupted = ({ text }: Pick<Done, "text">, check = "your orders and balances"): Done => ({
   isDone: false,
-  text: `This was interrupted (${text}). Check your orders and balances before you try again.`,
+  text: `This was interrupted (${text}). Check ${check} before you try again.`,
 });

@@ -1,6 +1,6 @@
 /** Describes the server of this page: which nodes the page may query, and whether it can control a testnet. */
 
-import { integerOf, listOf, objectOf, textOf } from "../json.ts";
+import { integerOf, type JsonObject, listOf, objectOf, textOf } from "../json.ts";
 import { ask } from "./ask.ts";
 
 export interface Site {
@@ -12,6 +12,8 @@ export interface Site {
   readonly startedMs: number | undefined;
   /** The token that authorizes fault injection. */
   readonly token: string | undefined;
+  /** This tab has a token, but that of an earlier testnet at this address. */
+  readonly hasOldToken: boolean;
   /** The strategies that the testnet's Byzantine validators support. */
   readonly strategies: readonly string[];
   /** The dashboards of all clusters of a testnet that has several, and the index of this one. */
@@ -21,21 +23,40 @@ export interface Site {
 
 const NODES_MAX = 1_024;
 const STRATEGIES_MAX = 256;
+const AGAIN_MS = 1_000;
 const TOKEN = "sealstone-token";
+/** The `startedMs` of the testnet for which this tab got its token. */
+const TOKEN_OWNER = "sealstone-token-owner";
 
-/** The token arrives in the URL fragment, which browsers do not send. It is removed from there, so that a copied URL does not leak it. */
-function takeToken(): string | undefined {
+/** The token arrives in the URL fragment, which browsers do not send. It is removed from there, so that a copied URL does not leak it.
+ *  False if the address has none. */
+function takeToken(replacement: string): boolean {
   const [, given] = /^#token=([0-9a-f]{64})$/.exec(location.hash) ?? [];
-  if (given !== undefined) {
-    sessionStorage.setItem(TOKEN, given);
-    history.replaceState(null, "", "#/");
+  if (given === undefined) return false;
+  sessionStorage.setItem(TOKEN, given);
+  sessionStorage.removeItem(TOKEN_OWNER);
+  history.replaceState(null, "", replacement);
+  return true;
+}
+
+/** A proxy may withhold the file. The page then shows the node that serves it. */
+async function fetchSite(): Promise<JsonObject | undefined> {
+  for (;;) {
+    const response = await fetch("site.json").catch(() => undefined);
+    if (response !== undefined && response.status < 500) return objectOf(await response.json().catch(() => undefined));
+    await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
   }
-  return sessionStorage.getItem(TOKEN) ?? undefined;
 }
 
 export async function readSite(): Promise<Site> {
-  const token = takeToken();
-  const json = objectOf(await ask("site.json"));
+  takeToken("#/");
+  // In a tab that is open already, the printed address changes only the fragment. The tab stays on its page.
+  addEventListener("hashchange", ({ oldURL }) => takeToken(new URL(oldURL).hash || "#/") && location.reload());
+  const json = await fetchSite();
+  const token = sessionStorage.getItem(TOKEN) ?? undefined;
+  const owner = sessionStorage.getItem(TOKEN_OWNER) ?? String(json?.startedMs);
+  sessionStorage.setItem(TOKEN_OWNER, owner);
+  const hasOldToken = token !== undefined && owner !== String(json?.startedMs);
   const nodes = listOf(json?.nodes, textOf, NODES_MAX) ?? ["."];
   const testnet = json?.testnet === "live" || json?.testnet === "run" ? json.testnet : undefined;
   const strategies = listOf(json?.strategies, textOf, STRATEGIES_MAX) ?? [];
@@ -48,7 +69,8 @@ export async function readSite(): Promise<Site> {
     cluster: integerOf(json?.cluster),
     hasFaucet: json?.faucet === true,
     startedMs: integerOf(json?.startedMs),
-    token: testnet === "live" ? token : undefined,
+    token: testnet === "live" && !hasOldToken ? token : undefined,
+    hasOldToken,
   };
 }
 

@@ -2,7 +2,10 @@
 
 import { useEffect } from "preact/hooks";
 import { type AssetCatalog, fetchAssetCatalog } from "../catalog.ts";
+import { nodeLacks } from "../http.ts";
 import { type CallRoute, createRouteCaller } from "../route_caller.ts";
+import { NO_RESPONSE } from "./ask.ts";
+import { noteFailure } from "./source.tsx";
 import { createStore, useStore } from "./store.ts";
 import { watch } from "./watch.ts";
 
@@ -18,12 +21,20 @@ export const callerOf = (node: string): CallRoute =>
 export function useAssets(node: string | undefined): AssetCatalog | undefined {
   useEffect(() => {
     if (node === undefined) return undefined;
+    const request = {};
     const poll = async (signal: AbortSignal): Promise<boolean> => {
       const response = await fetchAssetCatalog(callerOf(node), { signal });
-      if (!signal.aborted) known.set(response.ok ? response.value : (known.value ?? { feeAsset: 0, assets: [] }));
+      if (signal.aborted) return true;
+      if (response.ok) known.set(response.value);
+      else if (nodeLacks(response)) known.set(known.value ?? { feeAsset: 0, assets: [] });
+      noteFailure(request, known.value === undefined ? NO_RESPONSE : undefined);
       return response.ok;
     };
-    return watch({ topics: [], onPushed: () => false, poll, everyMs: CATALOG_EVERY_MS });
+    const end = watch({ topics: [], onPushed: () => false, poll, everyMs: CATALOG_EVERY_MS });
+    return () => {
+      end();
+      noteFailure(request, undefined);
+    };
   }, [node]);
   return useStore(known);
 }

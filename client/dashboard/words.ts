@@ -49,6 +49,9 @@ export const grouped = (decimal: string): string => decimal.replace(/\d+/, (whol
 
 export const capitalized = (text: string): string => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
 
+/** "nonceTooOld" becomes "nonce too old". */
+export const spelledOut = (name: string): string => name.slice(0, 64).replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+
 /** Shortens a hash for display. */
 export const shortHash = (hash: string): string => (hash.length <= 16 ? hash : `${hash.slice(0, 8)}…${hash.slice(-6)}`);
 

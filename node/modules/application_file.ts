@@ -58,6 +58,7 @@ export async function loadApplication(path: string, { copy, observe = hangExitOb
     const { costs = rebuilt.api.costs } = given as Partial<ModuleApi>;
     return {
       ...rebuilt.api,
+      isApplication: true,
       costs,
       follows: given.follows,
       replaces: given.replaces,

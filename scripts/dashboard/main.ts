@@ -1,6 +1,11 @@
 /** Entry of the dashboard. Panels are found by their path, because importing the module list would put the node into the page. */
 
 import "./glob.ts";
+// Nearly every page that is loaded on demand needs these small files, and they compress better within the first load.
+import "../../client/dashboard/explorer/account_response.ts";
+import "../../client/dashboard/explorer/facts.tsx";
+import "../../client/dashboard/look/send_button.tsx";
+import "../../client/dashboard/use_query.ts";
 import type { Panel } from "../../client/dashboard/panel.ts";
 import { startDashboard } from "../../client/dashboard/start.tsx";
 

@@ -99,7 +99,7 @@ const withoutUnusedSchemas = {
 const withoutUnusedFiles = {
   name: "without-unused-files",
   transform: (_code, id) =>
-    /\/(client\/(bundle_answers|open_accounts|modules\/versions)|types\/(rpc\/bundles|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers|programs\/api)\.ts$/.test(
+    /\/(client\/(bundle_answers|open_accounts|testnet|modules\/(versions|deposits|payments))|types\/(rpc\/(bundles|deposits|faucet)|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers|programs\/api)\.ts$/.test(
       id,
     )
       ? { moduleSideEffects: false }
@@ -121,6 +121,30 @@ const withoutHints = {
     if (id.endsWith("/types/modules/result_codes.ts")) return code.replace(/^export const PLAN_HINTS.*\n( {2}.*\n)+/m, stripped);
     if (!/\/(types\/(venue\/venue|assets\/symbols)|modules\/(oracles|options)\/api)\.ts$/.test(id)) return undefined;
     return withoutErrorHints(code);
+  },
+};
+
+/** The pages have their own words for the kernel's result codes, and a transaction's page shows the node's advice. */
+const withoutCodeDescriptions = {
+  name: "without-code-descriptions",
+  enforce: "pre",
+  transform: (code, id) =>
+    /\/types\/(transactions\/result_codes|markets\/codes)\.ts$/.test(id)
+      ? code.replace(/\bdescribe\(\s*(["'`]).*?\1,\s*(["'`]).*?\2(?=[,)])/g, '/* @__PURE__ */ describe("", ""')
+      : undefined,
+};
+
+/** A page refuses a node's declaration that has a mistake, and names its place. The advice is for the author, who gets it at load. */
+const withoutMistakeAdvice = {
+  name: "without-mistake-advice",
+  transform(code, id) {
+    if (!id.endsWith("/types/modules/declaration_check.ts")) return undefined;
+    const messagesIn = (node) => {
+      if (node?.type === "CallExpression" && node.callee.name === "report") return [node.arguments[1]];
+      return typeof node === "object" && node !== null ? Object.values(node).flatMap(messagesIn) : [];
+    };
+    const lastFirst = messagesIn(this.parse(code)).sort((left, right) => right.start - left.start);
+    return lastFirst.reduce((rest, { start, end }) => `${rest.slice(0, start)}"invalid"${rest.slice(end)}`, code);
   },
 };
 
@@ -254,6 +278,12 @@ const TRADING_PARTS = {
   test: /\/(margin\/(panel\/(host|notifications\/\w+|screen\/(?!screen|portfolio|profit)\w+)|client\/(preview|history_views)|wire\/history_routes)|markets\/panel\/(book|order_words|responses)|use_polled|dashboard\/(notifications|watch_account))\.tsx?$/,
 };
 
+/** What most pages of the exchange share, for the same reason. */
+const MARKET_PARTS = {
+  name: "market-parts",
+  test: /\/exchange\/(client\/dashboard\/(units|use_catalog)|modules\/markets\/panel\/numbers)\.ts$/,
+};
+
 /** The small files with which the worker checks tables, terms and fees, for the same reason. */
 const TABLE_PROOFS = {
   name: "table-proofs",
@@ -273,6 +303,8 @@ export const settingsOf = ({ folder, plugins }) => ({
     withoutUnusedSchemas,
     withoutUnusedFiles,
     withoutHints,
+    withoutCodeDescriptions,
+    withoutMistakeAdvice,
     withoutRevisionWarnings,
     withoutRowRules,
     withoutConstantChecks,
@@ -293,6 +325,7 @@ export const settingsOf = ({ folder, plugins }) => ({
           includeDependenciesRecursively: false,
           groups: [
             { name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] },
+            MARKET_PARTS,
             TRADING_TERMS,
             TRADING_PARTS,
             TABLE_PROOFS,

@@ -64,7 +64,7 @@ export async function checkDashboard(t: Test, testnet: Testnet, account: string)
   await t.resolves(reloaded, "the page reloads when a new testnet has taken the address, also with the same chain id");
   await page.unrouteAll({ behavior: "ignoreErrors" });
   t.same([...new Set(requested.map(({ host }) => host))], [new URL(address).host], "it asks nobody else");
-  t.notMatch(requested.join(), /lazy-(?!chaos)/, "of the lazy files, these pages load only the chaos controls");
+  t.notMatch(requested.join(), /lazy-(?!chaos|explorer|faucet)/, "these pages load no code of modules");
   await catchLiar(t, browser, { node: testnet.urls[0] ?? "", account });
   t.same(errors, []);
 }

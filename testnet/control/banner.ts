@@ -13,6 +13,8 @@ export interface TestnetAccess {
   readonly dashboard: string;
   readonly chainId: ChainId;
   readonly builderUrls: readonly string[];
+  /** The name of the user's own application. */
+  readonly applicationModule?: string | undefined;
   /** The first funded accounts, with their seeds in hex. Empty for the null application. */
   readonly accounts: readonly { readonly id: AccountId; readonly seed: string }[];
   /** The file with all of them. */
@@ -53,9 +55,11 @@ export function describeClusters(clusters: readonly ShownCluster[]): string {
   return parts.join("\n\n");
 }
 
-function describeAccess({ url, dashboard, chainId, builderUrls, accounts, funds }: TestnetAccess): string {
+function describeAccess({ url, dashboard, chainId, builderUrls, applicationModule, accounts, funds }: TestnetAccess): string {
   const builders = builderUrls.map((rpc, index) => [`Builder ${index}`, rpc]);
-  const addresses = formatTable([["RPC", url], ["Dashboard", dashboard], ...builders, ["Chain id", chainId]]);
+  const application =
+    applicationModule === undefined ? [] : [["Application", `${applicationModule}, at ${url}/#/module/${applicationModule}`]];
+  const addresses = formatTable([["RPC", url], ["Dashboard", dashboard], ...application, ...builders, ["Chain id", chainId]]);
   if (accounts.length === 0) return addresses;
   const amounts = funds.map(({ amount, symbol }) => `${amount.replace(/\B(?=(\d{3})+$)/g, ",")} ${symbol}`);
   return [

@@ -13,6 +13,7 @@ import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
+import { statusRoute } from "../../types/rpc/status.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { createFaucet, type Faucet } from "../dashboard/faucet.ts";
 import { choosePorts } from "../dashboard/ports.ts";
@@ -80,6 +81,7 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
       started: started.promise.then(() => undefined),
       faucet: plan.application === "ledger" ? faucet : undefined,
       lend: () => idleAccounts.pop(),
+      accounts: () => access?.accounts,
     });
     const { origin: url, port } = new URL(dashboard);
     const [wanted = 0] = ports;
@@ -97,6 +99,7 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
         started.resolve(faucetOf(files, createRpc({ baseUrl: url, deadlineMs: REQUEST_DEADLINE_MS })));
         idleAccounts = files.devAccounts?.slice(ACCOUNTS_SHOWN) ?? [];
         access = await accessOf(files, { url, dashboard, builderUrls: testnet.servingBuilders.map(({ rpc }) => rpc) });
+        access = { ...access, ...(await applicationOf(plan, url)) };
         const custody = testnet.custody();
         if (custody !== undefined) access = { ...access, custody };
         return { status: (await testnet.perform({ type: "status" })) as LiveStatus, access, files };
@@ -129,6 +132,14 @@ async function venueOf(plan: HostPlan, modules: readonly TestnetModule[]) {
     removeDirectory(testnetDirectoryOf(name));
     throw error;
   }
+}
+
+/** The testnet's own process has not loaded the file, so a validator gives the name. */
+async function applicationOf({ applicationFile }: HostPlan, url: string): Promise<Pick<TestnetAccess, "applicationModule">> {
+  if (applicationFile === undefined) return {};
+  const status = await createRpc({ baseUrl: url, deadlineMs: REQUEST_DEADLINE_MS }).call(statusRoute, {});
+  if (!status.ok) throw new CommandFailure("environment", `${url} does not name its application (${status.failure.type})`);
+  return { applicationModule: status.value.applicationModule };
 }
 
 function faucetOf({ issuer, genesis, deferred = [] }: NetworkFiles, rpc: Rpc): Faucet {

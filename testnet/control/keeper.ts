@@ -6,11 +6,11 @@ import { STRATEGIES } from "../../chaos/scenario/manifest.ts";
 import { typedName } from "../byzantine/names.ts";
 import { type Dashboard, type DashboardOptions, openDashboard } from "../dashboard/server.ts";
 import type { TestnetAccess } from "./banner.ts";
+import { consoleCommandOf } from "./console.ts";
 import { removeDirectory, type TestnetDirectory, testnetDirectoryOf, writeState } from "./directories.ts";
 import { createLiveTestnet, type LiveOptions, type LiveTestnet } from "./live_testnet.ts";
-import type { LiveStatus } from "./status.ts";
+import { describeStatus, type LiveStatus } from "./status.ts";
 import { openControl } from "./wire.ts";
-import { commandOf } from "./words.ts";
 
 export type KeeperOptions = Omit<LiveOptions, "directory" | "control" | "onProcess" | "onFaults"> & {
   /** Called on `down`, which is answered when `end` has finished. */
@@ -27,7 +27,7 @@ export type KeeperOptions = Omit<LiveOptions, "directory" | "control" | "onProce
 export interface KeptTestnet {
   readonly testnet: LiveTestnet;
   /** Serves the dashboard with its chaos console, and returns its address. */
-  openDashboard(options?: Pick<DashboardOptions, "ports" | "started" | "faucet" | "lend">): Promise<string>;
+  openDashboard(options?: Pick<DashboardOptions, "ports" | "started" | "faucet" | "lend" | "accounts">): Promise<string>;
   /** Shuts down all processes, and removes all files and sockets. */
   end(): Promise<void>;
 }
@@ -90,11 +90,14 @@ async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, 
   });
   undo.push(control.close);
   note();
-  /** Runs a command as typed in a terminal. `status` uses the latest poll, since every open page asks for it constantly. */
+  /** Uses the latest poll, since every open page asks for it constantly. */
+  const latestStatus = async (): Promise<LiveStatus> => ({ ...(status ?? (await testnet.look())), guests: await testnet.lookAtGuests() });
   const performWords = async (text: string): Promise<unknown> => {
-    const words = text.split(/\s+/).filter((word) => word !== "");
-    if (words.join() === "status" && status !== undefined) return status;
-    return testnet.perform(commandOf(words, { validators, kinds: [] }));
+    const command = text === "status" ? ({ type: text } as const) : consoleCommandOf(text, validators);
+    if (command.type === "help") return { done: command.text };
+    if (command.type === "status") return latestStatus().then((latest) => ({ ...latest, done: describeStatus(latest) }));
+    // The page asks for the status next, and must find the command's effect in it.
+    return testnet.perform(command).finally(testnet.look);
   };
   return {
     testnet,

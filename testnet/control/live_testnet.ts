@@ -12,7 +12,7 @@ import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
 import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
-import { createGuests } from "../guests/guests.ts";
+import { createGuests, type Guests } from "../guests/guests.ts";
 import type { Load } from "../load/load.ts";
 import type { GivenParameters } from "../modules/activation.ts";
 import { createMonitor, describeWaiting, type Monitor } from "../monitor/monitor.ts";
@@ -72,6 +72,9 @@ export interface LiveTestnet {
   start(): Promise<LiveStatus>;
   /** Performs any command but `down`, and returns its response. `injection` identifies it for `isCurrent`. Throws CommandFailure. */
   perform(command: unknown, injection?: symbol): Promise<unknown>;
+  /** Polls the validators now. */
+  readonly look: () => Promise<LiveStatus>;
+  readonly lookAtGuests: Guests["look"];
   /** TN53: false once another command has ended or replaced that fault. */
   isCurrent(injection: symbol): boolean;
   /** Available once `start` has resolved. */
@@ -277,6 +280,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   return {
     start,
     perform,
+    look,
+    lookAtGuests: guests.look,
     isCurrent: injections.isCurrent,
     get files() {
       assert(networkFiles !== undefined, "the testnet has started");

@@ -3,13 +3,19 @@
 
 import { isQuorumOf } from "../../chaos/checks/quorum.ts";
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
+import { toHex } from "../../types/bytes.ts";
+import { type Equivocation, earliestEquivocations } from "../../types/rpc/equivocation.ts";
 import type { GuestRow } from "../guests/guests.ts";
 import type { ClusterSample } from "../monitor/monitor.ts";
+import type { ValidatorStatus } from "../monitor/rpc_shapes.ts";
 import { describeSignerRow, type SignerRow } from "../signers/rows.ts";
+import { type Group, quorumsOf, reachingOf } from "./quorum.ts";
 
 export interface ValidatorRow {
   readonly validator: number;
   readonly state: ValidatorState;
+  /** False if it runs and signs nothing, as after a wipe. Null while the validator does not respond. */
+  readonly isSigning: boolean | null;
   /** Null while the validator does not respond. */
   readonly finalHeight: number | null;
   /** How many final blocks it lags behind the others. */
@@ -33,6 +39,10 @@ export interface LiveStatus {
   readonly quietMs: number;
   /** Why finality has stopped, or null if it has not. */
   readonly why: string | null;
+  /** The validators that reach each other. At most one group has a quorum. */
+  readonly groups: readonly Group[];
+  /** One message for each validator that is proven to have equivocated. Absent if there is none. */
+  readonly equivocations?: readonly string[];
   readonly faults: readonly { readonly fault: string; readonly forMs: number }[];
   readonly loadPerSecond: number;
   /** Describes what modules send beside that load, such as traders. Absent if they send nothing. */
@@ -78,6 +88,7 @@ export function statusOf(view: StatusView): LiveStatus {
     return {
       validator,
       state,
+      isSigning: status === undefined ? null : isSigning(status),
       finalHeight: status?.finalHeight ?? null,
       behind: status === undefined ? null : finalHeight - status.finalHeight,
       view: status?.view ?? null,
@@ -89,7 +100,9 @@ export function statusOf(view: StatusView): LiveStatus {
     };
   });
   const quietMs = Math.max(0, Math.round(nowMs - view.lastFinalMs));
-  const noQuorum = noQuorumMessage(view);
+  const notSigning = validators.flatMap((row) => (row.isSigning === false ? row.validator : []));
+  const { groups, why: noQuorum } = quorumsOf({ ...view, notSigning });
+  const equivocations = earliestEquivocations(states.map((_, validator) => sample.statuses.get(validator)?.equivocations));
   const why = conflictMessage(view) ?? noQuorum ?? (quietMs > QUIET_MS_MAX ? waitingMessage(validators) : undefined);
   return {
     name: view.name,
@@ -98,6 +111,8 @@ export function statusOf(view: StatusView): LiveStatus {
     canDecide: canDecide(view),
     quietMs,
     why: why ?? null,
+    groups,
+    ...(equivocations.length > 0 && { equivocations: equivocations.map(describeEquivocation) }),
     faults: view.faults.map(({ label, sinceMs }) => ({ fault: label, forMs: Math.round(nowMs - sinceMs) })),
     loadPerSecond: view.loadPerSecond,
     ...(view.traffic === undefined || view.traffic.length === 0 ? {} : { traffic: view.traffic }),
@@ -111,38 +126,23 @@ function conflictMessage({ conflicts }: StatusView): string | undefined {
   return conflicts.length === 0 ? undefined : `validators disagree about what is final: ${conflicts.join("; ")}`;
 }
 
-/** Explains that no validator can gather a quorum of votes. That is certain, whatever the validators report. */
-function noQuorumMessage({ states, weights, isOpen }: StatusView): string | undefined {
-  // A node outside the current validator set has weight 0.
-  const up = states.flatMap((state, validator) =>
-    (state === "up" || state === "byzantine") && weights[validator] !== 0 ? [validator] : [],
+function describeEquivocation({ validator, view, first, second }: Equivocation): string {
+  const shortHex = (hex: string): string => `${hex.slice(0, 8)}…`;
+  const signed = [first, second].map(
+    ({ kind, blockHash, signature }) => `${kind} for ${shortHex(blockHash)} (signature ${shortHex(toHex(signature))})`,
   );
-  const reachedBy = up.map((to) => up.filter((from) => from === to || isOpen(from, to)));
-  if (reachedBy.some((observed) => isQuorumOf(observed, weights))) return undefined;
-  const needed = quorumWords(weights);
-  if (!isQuorumOf(up, weights))
-    return `${needed}, and ${up.length === 0 ? "none is" : `only ${nameAll(up)} ${up.length === 1 ? "is" : "are"}`} up`;
-  const groups = [...new Set(reachedBy.map(nameAll))].map((names) => `{${names}}`);
-  const most = Math.max(0, ...reachedBy.map((observed) => observed.length));
-  return `${needed}, but the faults leave nobody connected to more than ${most}: ${groups.join(" ")}`;
+  return `v${validator} equivocated in view ${view}: it signed a ${signed.join(" and a ")}`;
 }
 
-function quorumWords(weights: readonly number[]): string {
-  const total = weights.reduce((sum, weight) => sum + weight, 0);
-  const quorum = Math.floor((2 * total) / 3) + 1;
-  if (weights.every((weight) => weight === 1)) return `a quorum is ${quorum} of ${weights.length} validators`;
-  return `a quorum weighs ${quorum} of ${total} (validators weigh ${weights.join(", ")})`;
-}
+/** A stop lasts until an operator ends it. A node with a remote signer signs only while it holds the lease. */
+const isSigning = ({ hasStoppedSigning, hasDiverged, signer }: ValidatorStatus): boolean =>
+  hasStoppedSigning !== true && !hasDiverged && (signer?.role ?? "active") === "active";
 
-/** Whether the messages of a quorum can reach one validator, directly or through others. A starting validator counts, since it may
- *  already take part. */
+/** The bound for the check that nothing becomes final without a quorum, which must never accuse a chain wrongly. So it asks only whether
+ *  the messages of a quorum can reach one validator in any way, and a starting validator counts, since it may already take part. */
 function canDecide({ states, weights, isOpen }: StatusView): boolean {
   const running = states.flatMap((state, validator) => (["up", "byzantine", "starting"].includes(state) ? [validator] : []));
-  return running.some((to) => {
-    const observed = new Set([to]);
-    for (const hearer of observed) for (const from of running) if (isOpen(from, hearer)) observed.add(from);
-    return isQuorumOf([...observed], weights);
-  });
+  return running.some((to) => isQuorumOf(reachingOf(to, running, isOpen), weights));
 }
 
 /** The most common reason. The table shows the others. */
@@ -152,8 +152,6 @@ function waitingMessage(rows: readonly ValidatorRow[]): string {
   const [first] = [...counts].sort(([, left], [, right]) => right - left);
   return first === undefined ? "no validator says what it waits for" : first[0];
 }
-
-const nameAll = (validators: readonly number[]): string => validators.join(", ");
 
 /** Validators are polled one after another, so a difference of one block is not lag. */
 const BEHIND_MIN = 2;
@@ -166,6 +164,8 @@ export function describeStatus(status: LiveStatus): string {
     finalHeight,
     quietMs,
     why,
+    groups,
+    equivocations = [],
     faults,
     loadPerSecond,
     transactionsFinal,
@@ -179,9 +179,9 @@ export function describeStatus(status: LiveStatus): string {
     ? `${name} is final: height ${finalHeight}, last block ${seconds(quietMs)} ago`
     : `${name}: NOTHING BECOMES FINAL, still at height ${finalHeight} after ${seconds(quietMs)}`;
   const load = [...(loadPerSecond === 0 ? [] : [`${loadPerSecond} transactions/s`]), ...traffic].join(", ") || "none";
-  const rows = validators.map(({ validator, state, finalHeight: height, behind, view, waitsFor }) => [
+  const rows = validators.map(({ validator, state, isSigning: signs, finalHeight: height, behind, view, waitsFor }) => [
     String(validator),
-    state,
+    signs === false ? `${state}, not signing` : state,
     `${height ?? "–"}${behind === null || behind < BEHIND_MIN ? "" : ` (${behind} behind)`}`,
     view === null ? "–" : String(view),
     isFinal && behind !== null && behind < BEHIND_MIN ? "" : (waitsFor ?? ""),
@@ -190,6 +190,8 @@ export function describeStatus(status: LiveStatus): string {
     verdict,
     ...(why === null ? [] : [`  why     ${why}`]),
     ...(faults.length === 0 ? ["  faults  none"] : faults.map(({ fault, forMs }) => `  fault   ${fault}, for ${seconds(forMs)}`)),
+    ...(groups.length > 1 ? [`  groups  ${groups.map(describeGroup).join(", ")}`] : []),
+    ...equivocations.map((message) => `  proven  ${message}`),
     `  load    ${load}, ${transactionsFinal} final so far${finalityMs === null ? "" : `, lately after ${finalityMs} ms`}`,
     "",
     ...tableOf([["validator", "state", "height", "view", "waits for"], ...rows]),
@@ -197,6 +199,9 @@ export function describeStatus(status: LiveStatus): string {
     ...guests.map(({ guest, state, finalHeight: height, rpc }) => `  ${guest} ${state}, height ${height ?? "–"}, ${rpc ?? "no RPC"}`),
   ].join("\n");
 }
+
+const describeGroup = ({ validators, hasQuorum }: Group): string =>
+  `{${validators.join(", ")}} has ${hasQuorum ? "a quorum" : "no quorum"}`;
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 

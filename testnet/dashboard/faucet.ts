@@ -33,9 +33,12 @@ export class FaucetError extends Error {
   override readonly name = "FaucetError";
   readonly code: keyof typeof HTTP_STATUS;
   readonly httpStatus: number;
+  /** The hash of a transfer that was sent, and may still be executed. */
+  readonly pending: string | undefined;
 
-  constructor(code: keyof typeof HTTP_STATUS, message: string) {
+  constructor(code: keyof typeof HTTP_STATUS, message: string, pending?: string) {
     super(message);
+    this.pending = pending;
     this.code = code;
     this.httpStatus = HTTP_STATUS[code];
   }
@@ -115,7 +118,9 @@ async function sendTogether({ rpc, sender }: FaucetOptions, fundings: readonly F
   const result = await sender.follow(transaction, { via: rpc });
   if (result.type !== "executed") {
     const advice = '"sealstone testnet status" shows whether blocks become final';
-    throw new FaucetError("notExecuted", `the transfer has not been executed, though it still may be; ${advice}`);
+    if (result.mayHappenUntil === "never") throw new FaucetError("notExecuted", `no validator has taken the transfer; ${advice}`);
+    const { hash } = result.transaction ?? transaction;
+    throw new FaucetError("notExecuted", `the transfer ${hash} has not been executed, though it still may be; ${advice}`, hash);
   }
   return { hash: (result.transaction ?? transaction).hash, status: result.status, fundings };
 }

@@ -19,6 +19,7 @@ import { toHex } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";
 import { faucetRoute } from "../../types/rpc/faucet.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
+import type { TestnetAccess } from "../control/banner.ts";
 import { createAllStatuses } from "./all_statuses.ts";
 import { type Faucet, FaucetError } from "./faucet.ts";
 import { listenOnFirst, type Ports, RUN_PORTS } from "./ports.ts";
@@ -42,6 +43,8 @@ export interface LentAccount {
 export interface DashboardOptions extends RpcProxyOptions {
   /** Returns an account that nobody else uses, or undefined if there is none. */
   readonly lend?: (() => LentAccount | undefined) | undefined;
+  /** The accounts that the testnet has printed, as which an application's page sends. Undefined until the testnet has started. */
+  readonly accounts?: (() => TestnetAccess["accounts"] | undefined) | undefined;
   /** Without it, the page cannot inject faults. */
   readonly control?: DashboardControl | undefined;
   readonly faucet?: Faucet | undefined;
@@ -159,11 +162,12 @@ async function answerForPage(request: IncomingMessage, response: ServerResponse,
   if (url === null) return sendJson(response, 400, failureJson("badRequest", "the request names no valid address"));
   const { pathname, search } = url;
   if (pathname === "/control" && request.method === "POST") return command(request, response, options.control);
-  if (pathname === "/control" && request.method === "GET") return showTestnet(response, options.control);
+  if (pathname === "/control" && request.method === "GET") return showTestnet(response, options);
   if (pathname === "/account" && request.method === "POST") return lendAccount(request, response, options);
+  if (pathname === "/accounts" && request.method === "GET") return showAccounts(response, options);
   if (pathname === "/statuses" && request.method === "GET") return sendJsonText(response, 200, await options.allStatuses());
   const [, validator, path] = /^\/nodes\/(\d{1,4})(\/(?:v1\/.*|metrics))$/.exec(pathname) ?? [];
-  const isTransaction = request.method === "POST" && path === "/v1/transactions" && isOwnPage(request);
+  const isTransaction = request.method === "POST" && (path === "/v1/transactions" || path === "/v1/gas") && isOwnPage(request);
   if (request.method !== "GET" && !isTransaction)
     return sendJson(response, 405, failureJson("badRequest", "this address only answers GET"));
   if (path !== undefined) {
@@ -181,8 +185,10 @@ async function answerForPage(request: IncomingMessage, response: ServerResponse,
 const isOwnPage = ({ headers }: IncomingMessage): boolean => headers.origin === `http://${headers.host}`;
 
 async function serveFaucet(request: IncomingMessage, response: ServerResponse, faucet: Faucet): Promise<void> {
-  const refuse = (status: number, code: string, message: string): void =>
-    sendJson(response, status, { error: { code, message, canRetry: code === "busy", advice: "see sealstone account faucet --help" } });
+  const refuse = (status: number, code: string, message: string, pending?: string): void => {
+    const error = { code, message, canRetry: code === "busy", advice: "see sealstone account faucet --help", pending };
+    sendJson(response, status, { error });
+  };
   // A browser names the page's origin in every POST, and other programs name none.
   if (request.headers.origin !== undefined && !isOwnPage(request))
     return refuse(403, "foreignPage", "the faucet serves no web page but the dashboard");
@@ -191,7 +197,7 @@ async function serveFaucet(request: IncomingMessage, response: ServerResponse, f
     sendJson(response, 200, await faucet(await readJson(request)));
   } catch (error) {
     if (!(error instanceof FaucetError)) throw error;
-    refuse(error.httpStatus, error.code, error.message);
+    refuse(error.httpStatus, error.code, error.message, error.pending);
   }
 }
 
@@ -201,7 +207,14 @@ function lendAccount(request: IncomingMessage, response: ServerResponse, { lend 
   else sendJson(response, 200, { account: lent.account, seed: toHex(lent.seed) });
 }
 
-/** `body` is a transaction to submit. Without it the request is a read. */
+/** TN20: their seeds are public. */
+function showAccounts(response: ServerResponse, { accounts = () => [] }: DashboardOptions): void {
+  const shown = accounts();
+  if (shown === undefined) sendJson(response, 503, failureJson("starting", "the testnet is starting"));
+  else sendJson(response, 200, { accounts: shown });
+}
+
+/** `body` is a transaction to submit or to estimate. Without it the request is a read. */
 async function passOn(
   response: ServerResponse,
   { rpcOf, statuses }: Serving,
@@ -242,11 +255,12 @@ function sharingStatus(control: DashboardControl): DashboardControl {
   return { ...control, perform };
 }
 
-/** TN14: the status needs no token, so it leaves out `ended`, which quotes the logs. */
-async function showTestnet(response: ServerResponse, control: DashboardControl | undefined): Promise<void> {
+/** TN14: the status needs no token, so it leaves out `ended`, which quotes the logs. The page reads from one of the `healthy` validators. */
+async function showTestnet(response: ServerResponse, { control, validators, isHealthy }: DashboardOptions): Promise<void> {
   if (control === undefined) return sendJson(response, 404, NO_CONTROL);
-  const { ended: _, ...status } = (await control.perform("status")) as { readonly ended?: unknown };
-  sendJson(response, 200, status);
+  const status = (await control.perform("status")) as object;
+  const healthy = isHealthy && [...Array(validators).keys()].filter(isHealthy);
+  sendJson(response, 200, { ...status, ended: undefined, done: undefined, healthy });
 }
 
 async function command(request: IncomingMessage, response: ServerResponse, control: DashboardControl | undefined): Promise<void> {

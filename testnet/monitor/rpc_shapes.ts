@@ -29,6 +29,8 @@ const STATUS = [
   "oldestHeight?",
   "isCatchingUp",
   "hasDiverged",
+  "hasStoppedSigning?",
+  "equivocations?",
   "waitingFor",
   "whyNotFinal?",
   "memoryBytes",

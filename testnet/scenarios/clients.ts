@@ -252,7 +252,7 @@ function createReaders(workload: Workload, options: ClientsOptions, isHealed: ()
   const { suite = consistencySuiteOf({ scenario, serving, noteSubmitted }), urls = [], builderUrls = [] } = options.outside ?? {};
   const cluster = { urls, builderUrls, chainId: nodes.chainId, accounts: clientAccountsOf(scenario), signal: ending.signal };
   const recorded =
-    suite && createRecordedClients(suite, { cluster, isHealed, seed: scenario.seed, settleMsMax: scenario.phases.settleMsMax });
+    suite && createRecordedClients(suite, { cluster, serving, isHealed, seed: scenario.seed, settleMsMax: scenario.phases.settleMsMax });
   return {
     violations,
     start() {

@@ -119,6 +119,8 @@ export interface ModuleApi {
   readonly database?: string | undefined;
   readonly legacy: LegacyPlacement | undefined;
   readonly costs: Costs;
+  /** A node has loaded it from the file of `--application`. */
+  readonly isApplication?: true;
   /** MK70: the versions that are derived from `added`, ascending. */
   readonly earlier?: readonly ModuleApi[];
   /** CL14: earlier versions with declarations and handlers of their own, which a client with this declaration can use too. */

@@ -37,6 +37,6 @@ export const faucetRoute = defineRoute({
   errors: {
     notFound: "this address has no faucet",
     foreignPage: "the request comes from a web page other than the dashboard",
-    notExecuted: "the chain did not execute the transfer, for example during a partition",
+    notExecuted: "the chain did not execute the transfer, as during a partition; if it still may, `error.pending` is its hash",
   },
 });

@@ -2,6 +2,7 @@
 
 import type { ChainId } from "../ids.ts";
 import { type Infer, t } from "../schema/index.ts";
+import { equivocations } from "./equivocation.ts";
 import { defineRoute } from "./route.ts";
 import { blockHash, builtBy, count, documentedAs, height, LIST_MAX, validator, validators } from "./values.ts";
 
@@ -160,6 +161,7 @@ export const statusRoute = defineRoute({
       whyNotFinal: t.nullable(t.string).describe("the same for people; null: nothing waits"),
       revision: t.optional(t.u32).describe("the revision of the rules at `executedHeight`; absent means 0"),
       leaders: t.optional(t.list(leaderTime, LIST_MAX)).describe("what this node has measured of each validator as leader"),
+      equivocations: t.optional(equivocations).describe("for each leader with `hasEquivocated`, two messages that prove it; absent: none"),
       fastFromHeight: t.optional(height).describe("fast finality is on from this height, 0 for genesis; absent: it is off"),
       finality: durations,
       fastFinality: t.optional(fastFinality).describe("only once fast finality is on; counted since the node started"),
@@ -173,6 +175,7 @@ export const statusRoute = defineRoute({
         .list(t.object({ validator, markets: reportedMarkets }), LIST_MAX)
         .describe("connected validators that are configured with other markets"),
       modules: t.optional(t.list(t.string, LIST_MAX)).describe("the modules that genesis or an upgrade plan has activated, by name"),
+      applicationModule: t.optional(t.string).describe("the one of `modules` that the file of `--application` defines"),
       memoryBytes: count,
       cpuMs: t.number,
       uptimeMs: t.number,

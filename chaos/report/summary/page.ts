@@ -150,7 +150,7 @@ function faultTable(run: RunRecord): string {
       cell(typeof recovery === "number" ? `${recovery} ms` : NO_RECOVERY[recovery], isBad ? "bad" : "number"),
     ].join("")}</tr>`;
   });
-  return `<h2>Faults</h2>\n${table(["Fault", "When", "Longest stall", "Recovery time"], rows)}`;
+  return `<h2>Faults</h2>\n${table(["Fault", "Measured start and end", "Longest stall", "Recovery time"], rows)}`;
 }
 
 /** A violation says when it was seen, and a held check what it means. */

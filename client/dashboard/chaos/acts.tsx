@@ -4,7 +4,8 @@ import { useState } from "preact/hooks";
 import type { TestnetStatus } from "../feed/testnet.ts";
 import { numberText } from "../words.ts";
 
-export type Run = (command: string) => Promise<void>;
+/** Resolves to false if the testnet has refused the command, or has not responded. */
+export type Run = (command: string) => Promise<boolean>;
 
 interface ActProps {
   readonly label: string;
@@ -52,7 +53,7 @@ export function ValidatorActs({
   return (
     <fieldset>
       <legend>
-        v{validator} <small>{state}</small>
+        v{validator} <small>{status.notSigning.includes(validator) ? `${state}, not signing` : state}</small>
       </legend>
       <div class="acts">
         {state === "paused" ? (
@@ -101,7 +102,12 @@ export function CommonActs({ status, run }: { readonly status: TestnetStatus; re
     event.preventDefault();
     const form = event.currentTarget as HTMLFormElement;
     const command = String(new FormData(form).get("command") ?? "").trim();
-    if (command !== "") void run(command).then(() => form.reset());
+    if (command === "") return;
+    void run(command).then((isDone) => {
+      if (!isDone) return;
+      form.reset();
+      document.querySelector(".transcript")?.scrollIntoView({ block: "nearest" });
+    });
   };
   return (
     <fieldset>
@@ -123,7 +129,7 @@ export function CommonActs({ status, run }: { readonly status: TestnetStatus; re
         <input
           name="command"
           aria-label="Any other command"
-          placeholder="or type: delay 0-3 100..300ms"
+          placeholder="or type: delay 0-3 200ms, status, help"
           autocomplete="off"
           spellcheck={false}
         />

@@ -1,37 +1,47 @@
 /** The chaos console: injects faults into a testnet and shows their effect. Without the token it only shows. */
 
 import { useState } from "preact/hooks";
-import type { Feed } from "../feed/feed.ts";
+import type { PageProps } from "../lazy_panel.tsx";
 import { Charts } from "../overview/charts.tsx";
+import { Equivocations } from "../overview/equivocations.tsx";
 import { Headline } from "../overview/headline.tsx";
 import { Votes } from "../overview/votes.tsx";
+import type { Site } from "../site.ts";
 import { useStore } from "../store.ts";
+import { numberText } from "../words.ts";
 import { CommonActs, ValidatorActs } from "./acts.tsx";
 import { Islands } from "./islands.tsx";
-import { inTerminal, Transcript, tell } from "./transcript.tsx";
+import { inTerminal, Refusal, Transcript, tell } from "./transcript.tsx";
 
-export function Chaos({ feed }: { readonly feed: Feed }) {
-  const { testnet } = useStore(feed.state);
+export function Page({ feed }: PageProps) {
+  const { testnet, isTestnetLost } = useStore(feed.state);
   const [chosen, choose] = useState(0);
   const { control, site } = feed;
   const isLive = site.testnet === "live";
-  const run = control && ((command: string): Promise<void> => tell(control, command));
+  const run = control && ((command: string): Promise<boolean> => tell(control, command));
   return (
     <>
       <Headline feed={feed} />
+      <Equivocations feed={feed} />
       <div class="console">
         <div>
           <section class="panel" aria-label="Fault injection">
+            {run === undefined && !isTestnetLost && <NoControl site={site} />}
             {testnet === undefined ? (
-              isLive && <p role="status">Loading…</p>
+              isLive && <p role="status">{isTestnetLost ? TESTNET_LOST : "Loading…"}</p>
             ) : (
               <>
                 <Islands status={testnet} chosen={chosen} choose={choose} run={run} />
+                {testnet.guests.map(({ guest, state, finalHeight }) => (
+                  <p key={guest} class="soft guest">
+                    {guest.startsWith("f") ? "Full node" : "Twin"} {guest}: {state}
+                    {finalHeight !== null && `, at height ${numberText(finalHeight)}`}
+                  </p>
+                ))}
                 {run && <ValidatorActs validator={chosen} status={testnet} strategies={site.strategies} run={run} />}
                 {run && <CommonActs status={testnet} run={run} />}
               </>
             )}
-            {run === undefined && <NoControl isLive={isLive} />}
           </section>
           {run && <Transcript name={testnet?.name} />}
         </div>
@@ -40,13 +50,21 @@ export function Chaos({ feed }: { readonly feed: Feed }) {
           <Charts feed={feed} />
         </div>
       </div>
+      <Refusal />
     </>
   );
 }
 
-function NoControl({ isLive }: { readonly isLive: boolean }) {
-  if (isLive)
-    return <p>This page is read-only. Open the address that the testnet printed: it has the token that lets you inject faults.</p>;
+const TESTNET_LOST = "The testnet does not respond, and may have ended. This page goes on when a testnet runs at this address again.";
+
+function NoControl({ site }: { readonly site: Site }) {
+  if (site.testnet === "live")
+    return (
+      <p class="read-only">
+        {site.hasOldToken ? "A new testnet runs at this address, so this page is read-only." : "This page is read-only."} To inject faults,
+        open the dashboard's address that <code>testnet up</code> or <code>testnet status</code> prints. It has the token.
+      </p>
+    );
   return (
     <>
       <p>

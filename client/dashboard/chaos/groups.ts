@@ -1,16 +1,6 @@
-/** Converts between a testnet's partition fault and groups of validators that can reach each other. */
+/** Turns the move of a validator between groups into a partition command. */
 
 export type Groups = readonly (readonly number[])[];
-
-/** Validators that the partition does not name are in the first group. */
-export function groupsIn(faults: readonly { readonly fault: string }[], validators: number): Groups {
-  const all = Array.from({ length: validators }, (_, index) => index);
-  const text = faults.map(({ fault }) => /^partition ([\d,/]+)$/.exec(fault)?.[1]).find((groups) => groups !== undefined);
-  if (text === undefined) return [all];
-  const [first = [], ...others] = text.split("/").map((group) => group.split(",").map(Number));
-  const named = new Set([...first, ...others.flat()]);
-  return [[...first, ...all.filter((index) => !named.has(index))].sort(byNumber), ...others];
-}
 
 /** A `to` beyond the last group creates a new group. */
 export function movedTo(groups: Groups, validator: number, to: number): Groups {

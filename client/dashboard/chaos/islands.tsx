@@ -1,16 +1,17 @@
-/** Draws the groups of a partition as boxes. Dragging a validator to another group, or pressing an arrow key on it, changes the
- *  partition. */
+/** Draws the groups that the testnet reports as boxes. Dragging a validator to another group, or pressing an arrow key on it, asks for a
+ *  partition. The validator moves only when the testnet reports that. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { TestnetStatus } from "../feed/testnet.ts";
-import { type Groups, groupsIn, movedTo, partitionCommand } from "./groups.ts";
+import type { Run } from "./acts.tsx";
+import { movedTo, partitionCommand } from "./groups.ts";
 
 interface IslandsProps {
   readonly status: TestnetStatus;
   readonly chosen: number;
   readonly choose: (validator: number) => void;
   /** Undefined: the groups cannot be changed. */
-  readonly run: ((command: string) => Promise<void>) | undefined;
+  readonly run: Run | undefined;
 }
 
 interface Drag {
@@ -23,26 +24,19 @@ interface Drag {
 
 /** A smaller movement, in pixels, is a click and not a drag. */
 const MOVED_MIN = 5;
-const RUNNING = ["up", "byzantine"];
 
 export function Islands({ status, chosen, choose, run }: IslandsProps) {
-  const [wanted, want] = useState<Groups | undefined>(undefined);
   const [drag, setDrag] = useState<Drag | undefined>(undefined);
-  const inForce = groupsIn(status.faults, status.states.length);
-  const groups = wanted ?? inForce;
-  // The testnet's actual partition replaces the requested one, since a terminal may have changed it.
-  useEffect(() => want(undefined), [partitionCommand(inForce)]);
-
-  // The validators of a testnet have equal weights.
-  const hasQuorum = (group: readonly number[]): boolean =>
-    3 * group.filter((validator) => RUNNING.includes(status.states[validator] ?? "")).length > 2 * status.states.length;
+  const [isBusy, setBusy] = useState(false);
+  const groups = status.groups.map(({ validators }) => validators);
   const keyed = useKeptFocus(partitionCommand(groups));
 
   const move = async (validator: number, to: number): Promise<void> => {
     const next = movedTo(groups, validator, to);
-    if (run === undefined || partitionCommand(next) === partitionCommand(groups)) return;
-    want(next);
+    if (run === undefined || isBusy || partitionCommand(next) === partitionCommand(groups)) return;
+    setBusy(true);
     await run(partitionCommand(next));
+    setBusy(false);
   };
   const onKeyDown = (event: KeyboardEvent, validator: number, island: number): void => {
     const to = { ArrowLeft: island - 1, ArrowRight: island + 1 }[event.key];
@@ -68,24 +62,24 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
 
   return (
     <>
-      <div class="sea">
+      <div class="sea" aria-busy={isBusy}>
         {(run === undefined ? groups : [...groups, []]).map((group, island) => (
           <fieldset
             key={group[0] ?? "new"}
-            class={`island ${group.length === 0 ? "new" : hasQuorum(group) ? "" : "lacking"} ${drag?.over === island ? "over" : ""}`}
+            class={`island ${standingOf(status, island)} ${drag?.over === island ? "over" : ""}`}
             data-island={island}
             aria-label={group.length === 0 ? "A new group" : `Group ${island + 1}`}
           >
             {group.length === 0 && <span>drop a validator here to partition it off</span>}
             {group.map((validator) => {
               const isDragged = drag?.validator === validator;
-              const state = status.states[validator] ?? "";
+              const state = stateOf(status, validator);
               return (
                 <button
                   key={validator}
                   id={`validator-${validator}`}
                   type="button"
-                  class={`validator ${state} ${isDragged ? "dragged" : ""}`}
+                  class={`validator ${state.replace(" ", "-")} ${isDragged ? "dragged" : ""}`}
                   disabled={run === undefined}
                   aria-pressed={run && chosen === validator}
                   aria-label={`v${validator}, ${state}, in group ${island + 1}${run ? "; arrow keys move it to another one" : ""}`}
@@ -102,14 +96,28 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
                 </button>
               );
             })}
-            {group.length > 0 && <small class="quorum">{hasQuorum(group) ? "has a quorum" : "no quorum"}</small>}
+            {group.length > 0 && <small class="quorum">{STANDINGS[standingOf(status, island)]}</small>}
           </fieldset>
         ))}
       </div>
-      <p class="soft">Groups cannot reach each other.{run && " Drag a validator, or press ← or → on it."}</p>
+      <p class="soft">
+        Between two groups, messages are lost in at least one direction.{run && " Drag a validator, or press ← or → on it."}
+      </p>
     </>
   );
 }
+
+const STANDINGS = { new: "", voting: "has a quorum", stalled: "connected, but stalled", lacking: "no quorum" } as const;
+
+/** stalled: enough validators run and reach each other, and yet nothing becomes final, as when their links lose most messages. */
+function standingOf({ groups, isFinal }: TestnetStatus, island: number): keyof typeof STANDINGS {
+  const group = groups[island];
+  if (group === undefined) return "new";
+  return group.hasQuorum ? (isFinal ? "voting" : "stalled") : "lacking";
+}
+
+const stateOf = ({ states, notSigning }: TestnetStatus, validator: number): string =>
+  notSigning.includes(validator) ? "not signing" : (states[validator] ?? "");
 
 /** A validator that moves to another island becomes a new DOM element, so this restores its keyboard focus. */
 function useKeptFocus(partition: string): { current: number | undefined } {

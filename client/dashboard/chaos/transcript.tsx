@@ -15,13 +15,35 @@ interface TranscriptEntry {
 const TOLD_MAX = 50;
 /** Module state, so that it survives navigation to another panel. */
 const reported = createStore<readonly TranscriptEntry[]>([]);
+/** The latest command, if it has failed and the user has not dismissed that. */
+const refused = createStore<{ readonly command: string; readonly text: string } | undefined>(undefined);
 let count = 0;
 
-export async function tell(control: TestnetControl, command: string): Promise<void> {
+/** Resolves to false if the command has failed. */
+export async function tell(control: TestnetControl, command: string): Promise<boolean> {
   const id = count++;
+  refused.set(undefined);
   reported.set([{ id, atMs: Date.now(), command, result: undefined }, ...reported.value].slice(0, TOLD_MAX));
   const result = await control.tell(command);
   reported.set(reported.value.map((each) => (each.id === id ? { ...each, result } : each)));
+  if (!result.isDone) refused.set({ command, text: result.text });
+  return result.isDone;
+}
+
+/** It floats over the page, since the transcript may be out of view. */
+export function Refusal() {
+  const latest = useStore(refused);
+  if (latest === undefined) return null;
+  return (
+    <div class="refusal" role="alert">
+      <p>
+        <code>{latest.command}</code> failed: {latest.text}
+      </p>
+      <button type="button" onClick={() => refused.set(undefined)}>
+        Close
+      </button>
+    </div>
+  );
 }
 
 /** `name` is the testnet's name. The default name needs no flag. */
@@ -38,11 +60,16 @@ export function Transcript({ name }: { readonly name: string | undefined }) {
         {all.map(({ id, atMs, command, result }) => (
           <li key={id}>
             <code class="command">{inTerminal(command, name)}</code>
-            <p class={result?.isDone === false ? "warn" : "soft"}>{result === undefined ? "…" : result.text}</p>
+            <Result result={result} />
             <time class="soft">{clockText(atMs).slice(0, 8)}</time>
           </li>
         ))}
       </ol>
     </section>
   );
+}
+
+function Result({ result }: { readonly result: CommandResult | undefined }) {
+  if (result?.isDone === true && result.text.includes("\n")) return <pre>{result.text}</pre>;
+  return <p class={result?.isDone === false ? "warn" : "soft"}>{result?.text ?? "…"}</p>;
 }

@@ -7,10 +7,11 @@ import { useProof } from "../proof/prove.ts";
 import { Seal } from "../proof/seal.tsx";
 import type { Units } from "../units.ts";
 import { amountText, countOf, momentText, numberText, shortHash } from "../words.ts";
+import { accountOf, type ShownAccount } from "./account_response.ts";
 import { Deposits } from "./deposits.tsx";
-import { Facts, Nothing } from "./facts.tsx";
+import { Facts, Missing, Nothing } from "./facts.tsx";
 import { BlockTable } from "./latest_blocks.tsx";
-import { accountOf, blockRowsOf, type Details, historyOf, type ShownAccount } from "./responses.ts";
+import { blockRowsOf, type Details, historyOf } from "./responses.ts";
 import { useResponse } from "./use_response.ts";
 import { linesOf } from "./wording.ts";
 
@@ -24,44 +25,53 @@ interface AccountProps {
   readonly account: string;
 }
 
-export function AccountPage({
-  node,
-  account,
-  catalog,
-  units,
-  hasFaucet,
-}: AccountProps & { readonly catalog: AssetCatalog; readonly units: Units; readonly hasFaucet: boolean }) {
-  const { feeAsset } = catalog;
-  const [count, setCount] = useState(ASSETS_AT_ONCE);
-  const shown = useResponse(accountUrl(node, account, feeAsset), accountOf, EVERY_MS);
+interface AccountPageProps extends AccountProps {
+  /** Undefined on a chain without money. */
+  readonly catalog: AssetCatalog | undefined;
+  readonly units: Units;
+  readonly hasFaucet: boolean;
+}
+
+export function AccountPage({ node, account, catalog, units, hasFaucet }: AccountPageProps) {
+  const shown = useResponse(accountUrl(node, account, units.feeAsset), accountOf, EVERY_MS);
   if (!shown) return <Nothing answer={shown} what="such account" />;
-  const assets = catalog.assets.toSorted((left, right) => Number(right.asset === feeAsset) - Number(left.asset === feeAsset));
   return (
     <>
       <section class="panel">
         <header class="title">
           <h1>Account</h1>
           <code>{account}</code>
-          {hasFaucet && (
+          {hasFaucet && catalog && (
             <nav aria-label="Testnet">
               <a href={`#/faucet/${account}`}>Get test funds</a>
             </nav>
           )}
         </header>
-        <div class="balances">
-          {assets.slice(0, count).map((asset) => (
-            <Balance key={asset.asset} node={node} account={account} info={asset} isFeeAsset={asset.asset === feeAsset} />
-          ))}
-        </div>
-        {assets.length > count && (
-          <button type="button" onClick={() => setCount(count + ASSETS_AT_ONCE)}>
-            Show more assets
-          </button>
-        )}
+        {catalog && <Balances node={node} account={account} catalog={catalog} />}
       </section>
       {shown.builder !== undefined && <Builder node={node} account={account} shown={shown} units={units} />}
       <History node={node} account={account} units={units} />
-      <Deposits node={node} account={account} units={units} />
+      {catalog && <Deposits node={node} account={account} units={units} />}
+    </>
+  );
+}
+
+function Balances({ node, account, catalog }: AccountProps & { readonly catalog: AssetCatalog }) {
+  const { feeAsset } = catalog;
+  const [count, setCount] = useState(ASSETS_AT_ONCE);
+  const assets = catalog.assets.toSorted((left, right) => Number(right.asset === feeAsset) - Number(left.asset === feeAsset));
+  return (
+    <>
+      <div class="balances">
+        {assets.slice(0, count).map((asset) => (
+          <Balance key={asset.asset} node={node} account={account} info={asset} isFeeAsset={asset.asset === feeAsset} />
+        ))}
+      </div>
+      {assets.length > count && (
+        <button type="button" onClick={() => setCount(count + ASSETS_AT_ONCE)}>
+          Show more assets
+        </button>
+      )}
     </>
   );
 }
@@ -98,8 +108,9 @@ function Balance({ node, account, info, isFeeAsset }: AccountProps & { readonly 
 function Builder({ node, account, shown, units }: AccountProps & { readonly shown: ShownAccount; readonly units: Units }) {
   const from = Math.max(1, shown.executedHeight - BLOCKS_SEARCHED + 1);
   // The range of blocks is fixed when the page opens.
-  const [url] = useState(`${node}/v1/blocks?from=${from}&count=${BLOCKS_SEARCHED}`);
-  const blocks = (useResponse(url, blockRowsOf) ?? []).filter(({ builder }) => builder === account);
+  const [path] = useState(`/v1/blocks?from=${from}&count=${BLOCKS_SEARCHED}`);
+  const searched = useResponse(node + path, blockRowsOf);
+  const blocks = (searched ?? []).filter(({ builder }) => builder === account);
   const { builder } = shown;
   const amount = (value: bigint): string => units.amountText(units.feeAsset, value);
   return (
@@ -117,7 +128,7 @@ function Builder({ node, account, shown, units }: AccountProps & { readonly show
           ["State", builder?.unbondingHeight === undefined ? "active" : `unbonding since block ${numberText(builder.unbondingHeight)}`],
           [
             `Of the last ${BLOCKS_SEARCHED} blocks`,
-            `built ${blocks.length}, paid ${amount(blocks.reduce((sum, { paid }) => sum + paid, 0n))}`,
+            searched ? `built ${blocks.length}, paid ${amount(blocks.reduce((sum, { paid }) => sum + paid, 0n))}` : "…",
           ],
         ]}
       />
@@ -133,7 +144,7 @@ function History({ node, account, units }: AccountProps & { readonly units: Unit
   return (
     <section class="panel">
       <h2>History</h2>
-      {page === null && <p class="soft">This node keeps no history of accounts.</p>}
+      {!page && <Missing answer={page} what="history of accounts" />}
       {page?.transactions.length === 0 && <p class="soft">No transactions yet.</p>}
       <ul class="history">
         {page?.transactions.map((transaction) => (

@@ -1,37 +1,42 @@
 /** The explorer: search by height, hash or account, and the latest blocks. */
 
 import { useEffect, useState } from "preact/hooks";
-import { ask } from "../ask.ts";
+import { lookUp } from "../ask.ts";
 import type { Feed } from "../feed/feed.ts";
+import type { PageProps } from "../lazy_panel.tsx";
 import type { Panel } from "../panel.ts";
-import type { Route } from "../route.ts";
+import { NodeChoice, sourceName } from "../source.tsx";
 import { useStore } from "../store.ts";
 import { type ModuleWording, unitsOf } from "../units.ts";
 import { CATALOG_EVERY_MS, callerOf, useAssets } from "../use_assets.ts";
 import { watch } from "../watch.ts";
 import { AccountPage } from "./account.tsx";
 import { BlockPage } from "./block.tsx";
+import { Nothing } from "./facts.tsx";
 import { LatestBlocks } from "./latest_blocks.tsx";
-import { transactionIsKnown } from "./search.ts";
+import { type Found, search } from "./search.ts";
 import { TransactionPage } from "./transaction.tsx";
 
-export const EXPLORER_PAGES = ["blocks", "block", "transaction", "account"] as const;
-
-export function Explorer({ feed, route, panels }: { readonly feed: Feed; readonly route: Route; readonly panels: readonly Panel[] }) {
-  const { viewpoint } = useStore(feed.state);
-  const node = feed.site.nodes[viewpoint] ?? ".";
-  const { page, name } = route;
+export function Page({ feed, node, route: { page, name }, panels }: PageProps) {
+  const { hasMoney } = useStore(feed.state);
   const catalog = useAssets(node);
   const wordings = useWordings(node, panels);
-  const units = catalog && unitsOf(catalog, wordings);
+  const units = hasMoney === undefined ? undefined : catalog && unitsOf(catalog, wordings);
   return (
     <>
-      <Search node={node} />
-      {page === "blocks" && <LatestBlocks feed={feed} node={node} />}
+      <Search at={`${page} ${name}`} feed={feed} node={node} feeAsset={catalog?.feeAsset ?? 0} />
+      {page === "blocks" ? <LatestBlocks feed={feed} node={node} /> : units === undefined && <Nothing answer={undefined} what="" />}
       {units && page === "block" && <BlockPage key={name} node={node} name={name} units={units} />}
       {units && page === "transaction" && <TransactionPage key={name} feed={feed} node={node} hash={name} units={units} />}
-      {units && page === "account" && (
-        <AccountPage key={name} node={node} account={name} catalog={catalog} units={units} hasFaucet={feed.site.hasFaucet} />
+      {units && catalog && page === "account" && (
+        <AccountPage
+          key={name}
+          node={node}
+          account={name}
+          catalog={hasMoney ? catalog : undefined}
+          units={units}
+          hasFaucet={feed.site.hasFaucet}
+        />
       )}
     </>
   );
@@ -42,7 +47,7 @@ function useWordings(node: string, panels: readonly Panel[]): readonly ModuleWor
   const [wordings, setWordings] = useState<readonly ModuleWording[]>([]);
   useEffect(() => {
     async function poll(signal: AbortSignal): Promise<boolean> {
-      const fetched = await Promise.all(fetchers.map((fetchWording) => fetchWording(callerOf(node), signal)));
+      const fetched = await Promise.all(fetchers.map((fetchWording) => fetchWording(callerOf(node), signal).catch(() => undefined)));
       if (!fetched.every((each) => each !== undefined)) return false;
       setWordings(fetched);
       return true;
@@ -52,21 +57,26 @@ function useWordings(node: string, panels: readonly Panel[]): readonly ModuleWor
   return wordings;
 }
 
-function Search({ node }: { readonly node: string }) {
-  const [said, say] = useState("");
+interface SearchProps {
+  readonly feed: Feed;
+  readonly node: string;
+  readonly feeAsset: number;
+  /** The message of a search goes when this changes. */
+  readonly at: string;
+}
+
+function Search({ feed, node, feeAsset, at }: SearchProps) {
+  const [missed, setMissed] = useState<(Found & { readonly source: string }) | undefined>(undefined);
+  useEffect(() => setMissed(undefined), [at]);
   const onSubmit = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault();
     const form = event.currentTarget as HTMLFormElement;
-    const text = String(new FormData(form).get("what") ?? "")
-      .trim()
-      .toLowerCase();
-    say("");
-    if (/^\d{1,15}$/.test(text)) location.hash = `#/block/${text}`;
-    else if (!/^[0-9a-f]{64}$/.test(text)) say("A height is a number; hashes and accounts have 64 hex digits.");
-    else if (transactionIsKnown(await ask(`${node}/v1/transactions/${text}`))) location.hash = `#/transaction/${text}`;
-    else if ((await ask(`${node}/v1/blocks/${text}`)) !== undefined) location.hash = `#/block/${text}`;
-    else location.hash = `#/account/${text}`;
-    if (location.hash.endsWith(`/${text}`)) form.reset();
+    const source = sourceName.value;
+    setMissed(undefined);
+    const found = await search(String(new FormData(form).get("what") ?? ""), feeAsset, (path) => lookUp(`${node}/v1/${path}`));
+    if (!("name" in found) || found.type === "unknown") return setMissed({ ...found, source });
+    location.hash = `#/${found.type}/${found.name}`;
+    form.reset();
   };
   return (
     <search>
@@ -80,10 +90,18 @@ function Search({ node }: { readonly node: string }) {
           spellcheck={false}
         />
         <button type="submit">Search</button>
-        <span role="status" class="warn">
-          {said}
-        </span>
+        <NodeChoice feed={feed} label="Read from" />
       </form>
+      <p role="status" class="warn">
+        {missed?.type === "malformed" && "A height is a number; hashes and accounts have 64 hex digits."}
+        {missed?.type === "failed" && `${missed.source} ${missed.why}, so the search has no result.`}
+        {missed?.type === "unknown" && (
+          <>
+            {missed.source} knows no transaction, block or account with this hash.{" "}
+            <a href={`#/account/${missed.name}`}>Open it as an account</a>
+          </>
+        )}
+      </p>
     </search>
   );
 }

@@ -1,5 +1,7 @@
 /** Says in a few words why a transaction or an operation failed. */
 
+import { spelledOut } from "../words.ts";
+
 /** The result codes whose names do not read well by themselves. */
 export const REASONS: ReadonlyMap<string, string> = new Map(
   Object.entries({
@@ -73,9 +75,6 @@ export function reasonOf(code: number, name: string | undefined): string {
   if (name === undefined || name === "ok") return `code ${code}`;
   return REASONS.get(name) ?? spelledOut(name);
 }
-
-/** "nonceTooOld" becomes "nonce too old". */
-export const spelledOut = (name: string): string => name.slice(0, 64).replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 /** A transaction's result with those of its operations, as in a block's receipts. */
 interface Receipt {

@@ -1,6 +1,6 @@
-/** The parts of a node's responses about blocks, transactions and accounts that the explorer shows. */
+/** The parts of a node's responses about blocks and transactions that the explorer shows. */
 
-import { accountRoute, blockRoute, blocksRoute } from "../../../types/rpc/chain.ts";
+import { blockRoute, blocksRoute } from "../../../types/rpc/chain.ts";
 import { detailsRoute, executedOperation, historyRoute } from "../../../types/rpc/transactions.ts";
 import { type Infer, select } from "../../../types/schema/index.ts";
 
@@ -24,14 +24,11 @@ const block = select(blockRoute.response, [
 const operation = select(executedOperation, OPERATION);
 const details = select(detailsRoute.response, [...TRANSACTION, { "times?": TIMES }]);
 const history = select(historyRoute.response, [{ transactions: TRANSACTION }, "next?"]);
-const BUILDER = ["bond", "feeRecipient", "unbondingHeight?"] as const;
-const account = select(accountRoute.response, ["executedHeight", { "record?": ["available"], "builder?": BUILDER }]);
 
 export type BlockRow = Infer<typeof rows>["blocks"][number];
 export type ShownBlock = NonNullable<ReturnType<typeof blockOf>>;
 export type Operation = ReturnType<typeof describeOperation>;
 export type Details = ReturnType<typeof describeTransaction>;
-export type ShownAccount = NonNullable<ReturnType<typeof accountOf>>;
 
 export const blockRowsOf = (json: unknown): readonly BlockRow[] | undefined => rows.read(json)?.blocks;
 
@@ -58,11 +55,6 @@ export function operationOf(json: unknown): Operation | undefined {
 export function historyOf(json: unknown): { readonly transactions: readonly Details[]; readonly next: string | undefined } | undefined {
   const response = history.read(json);
   return response && { transactions: response.transactions.map((each) => describeTransaction(each)), next: response.next };
-}
-
-export function accountOf(json: unknown) {
-  const response = account.read(json);
-  return response && { ...response, available: response.record?.available };
 }
 
 function describeTransaction(

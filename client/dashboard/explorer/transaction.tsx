@@ -9,10 +9,11 @@ import { ask } from "../ask.ts";
 import type { Feed } from "../feed/feed.ts";
 import { useProof } from "../proof/prove.ts";
 import { asShown, Seal } from "../proof/seal.tsx";
+import { sourceName } from "../source.tsx";
 import { useStore } from "../store.ts";
 import type { Units } from "../units.ts";
 import { clockText, countOf, msText, numberText, shortHash } from "../words.ts";
-import { Facts, Nothing } from "./facts.tsx";
+import { Facts, Missing, Nothing } from "./facts.tsx";
 import { reasonOf, resultText } from "./reasons.ts";
 import { type Details, detailsOf, type Operation, operationOf, STEPS } from "./responses.ts";
 import { useResponse } from "./use_response.ts";
@@ -33,6 +34,7 @@ export function TransactionPage({ feed, node, hash, units }: TransactionProps & 
   const details = useResponse(isFinal ? `${node}${path}/details` : undefined, detailsOf);
   const firstSteps = useFirstSteps(feed.site.nodes, isFinal ? path : undefined);
   const proof = useProof<"place">(node, isFinal ? { type: "place", hash: hash as TransactionHash } : undefined, `${hash} ${isFinal}`);
+  const source = useStore(sourceName);
   if (!status) return <Nothing answer={status} what="such transaction" />;
   return (
     <section class="panel">
@@ -40,7 +42,8 @@ export function TransactionPage({ feed, node, hash, units }: TransactionProps & 
         <h1>Transaction</h1>
         <code>{hash}</code>
       </header>
-      {!isFinal && <p role="status">{describe(status)}</p>}
+      {!isFinal && <p role="status">{describe(status, source)}</p>}
+      {isFinal && !details && <Missing answer={details} what="details of this final transaction" />}
       {details && (
         <>
           <Journey times={{ ...details.times, ...firstSteps }} isSealed={details.lane === "sealed"} />
@@ -70,13 +73,13 @@ export function TransactionPage({ feed, node, hash, units }: TransactionProps & 
 
 const statusOf = select(transactionRoute.response, ["status", "height?", "expiryHeight?", { "dropped?": ["advice"] }]).read;
 
-function describe(response: NonNullable<ReturnType<typeof statusOf>>): string {
+function describe(response: NonNullable<ReturnType<typeof statusOf>>, source: string): string {
   if ("height" in response) return `Its position in block ${response.height} is final; the block is not decrypted and executed yet.`;
   if (response.status === "pending") {
     const { expiryHeight } = response;
     return `It is in the mempool${expiryHeight === undefined ? "" : `, until block ${numberText(expiryHeight)} at most`}.`;
   }
-  return response.dropped === undefined ? "This node does not know this transaction." : `It was dropped: ${response.dropped.advice}.`;
+  return response.dropped === undefined ? `${source} does not know this transaction.` : `It was dropped: ${response.dropped.advice}.`;
 }
 
 const hasActiveModules = (json: unknown): boolean => (modulesRoute.response.read(json)?.modules.length ?? 0) > 0;
@@ -99,7 +102,7 @@ function Result({ feed, node, hash, details }: FinalProps) {
   return (
     <span class="result">
       <b class={details.code === 0 ? "good" : "failed"}>{resultText(details)}</b>{" "}
-      {isProvable ? (
+      {isProvable || hasModules === undefined ? (
         <Seal checked={checked} what="Its result" />
       ) : (
         <span class="seal open">unverified: this chain certifies balances, not results</span>

@@ -1,30 +1,46 @@
-/** A hook that fetches a node's response when a component is first shown, and optionally polls it. */
+/** A hook that fetches a node's response when a component is first shown, and optionally polls it. A request that fails never looks like
+ *  an item that is absent: it is reported to `source.tsx`, and repeated. */
 
 import { useEffect, useState } from "preact/hooks";
-import { ask } from "../ask.ts";
+import { lookUp } from "../ask.ts";
 import { after, whileSeen } from "../attention.ts";
+import { noteFailure } from "../source.tsx";
 
-/** Returns undefined while loading, and null if the node has no such item or does not respond. */
+/** For a request that has failed, and for an item that may exist soon, such as the next block. */
+const AGAIN_MS = 1_000;
+
+/** Returns null only if the node says that it has no such item, or if `read` does. Returns undefined until the node has responded. An item
+ *  that was found stays while the node does not respond. */
 export function useResponse<Value>(
   url: string | undefined,
-  read: (json: unknown) => Value | undefined,
+  read: (json: unknown) => Value | null | undefined,
   everyMs?: number,
 ): Value | null | undefined {
-  const [known, setKnown] = useState<{ readonly url: string; readonly value: Value | null } | undefined>(undefined);
+  const [known, setKnown] = useState<{ readonly url: string; readonly value: Value | null | undefined } | undefined>(undefined);
   useEffect(() => {
     if (url === undefined) return undefined;
     const ending = new AbortController();
     let callOff: (() => void) | undefined;
+    let value: Value | null | undefined;
+    let failures = 0;
     const look = async (): Promise<void> => {
-      const json = await ask(url, ending.signal);
+      const found = await lookUp(url, ending.signal);
       if (ending.signal.aborted) return;
-      setKnown({ url, value: read(json) ?? null });
-      if (everyMs !== undefined) callOff = after(whileSeen(everyMs), () => void look());
+      const fresh = found.type === "found" ? read(found.json) : found.type === "absent" ? null : undefined;
+      failures = fresh === undefined ? failures + 1 : 0;
+      value = fresh === undefined ? (value ?? undefined) : fresh;
+      setKnown({ url, value });
+      // One failure may be a busy node.
+      const isLost = failures > (value === undefined ? 0 : 1);
+      noteFailure(ending, isLost ? (found.type === "failed" ? found.why : "gives a response that this page cannot read") : undefined);
+      const againMs = everyMs ?? (fresh === undefined || fresh === null ? AGAIN_MS : undefined);
+      if (againMs !== undefined) callOff = after(whileSeen(againMs), () => void look());
     };
     void look();
     return () => {
       callOff?.();
       ending.abort();
+      noteFailure(ending, undefined);
     };
   }, [url, everyMs]);
   return known?.url === url ? known?.value : undefined;

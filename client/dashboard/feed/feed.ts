@@ -7,8 +7,17 @@ import { after, type Pace } from "../attention.ts";
 import { reloadIfReplaced, type Site } from "../site.ts";
 import { createStore, type Store } from "../store.ts";
 import { type Durations, type NodeStatus, nodeStatusOf, quantileMs } from "./node_status.ts";
-import { askTestnetStatus, type Band, bandsAfter, createControl, type TestnetControl, type TestnetStatus } from "./testnet.ts";
+import {
+  absentVotersOf,
+  askTestnetStatus,
+  type Band,
+  bandsAfter,
+  createControl,
+  type TestnetControl,
+  type TestnetStatus,
+} from "./testnet.ts";
 import { type Verdict, verdictOf } from "./verdict.ts";
+import { bestNodeOf, createCurrentHeight } from "./viewpoint.ts";
 import { createViewWindow, latestViewsOf, type SeenView, type ViewWindow } from "./views.ts";
 
 export interface NodeRow {
@@ -16,6 +25,8 @@ export interface NodeRow {
   /** The URL prefix before `/v1`. */
   readonly path: string;
   readonly status: NodeStatus | undefined;
+  /** It responds, and has the blocks that were final a moment ago. */
+  readonly isCurrent: boolean;
   /** Recent CPU use, as a share of one core. */
   readonly cpuShare: number | undefined;
 }
@@ -28,12 +39,19 @@ export interface FeedState {
   /** The views as one node observed them. */
   readonly views: readonly SeenView[];
   readonly weights: readonly number[];
+  /** The node from which the page reads. */
   readonly viewpoint: number;
+  /** The user has chosen that node, so the page stays with it whatever happens to it. */
+  readonly isChosen: boolean;
   readonly nodes: readonly NodeRow[];
   /** Time to finality of open transactions, over the last ten seconds. */
   readonly finality: { readonly medianMs: number | undefined; readonly slowMs: number | undefined };
   readonly testnet: TestnetStatus | undefined;
+  /** The last request for `testnet` has failed. */
+  readonly isTestnetLost: boolean;
   readonly hasMarkets: boolean;
+  /** Undefined until a node has responded. */
+  readonly hasMoney: boolean | undefined;
   readonly bands: readonly Band[];
 }
 
@@ -42,8 +60,8 @@ export interface Feed {
   readonly state: Store<FeedState>;
   /** Undefined if this page cannot inject faults. */
   readonly control: TestnetControl | undefined;
-  /** Switches the source of the views to this node. */
-  watch(node: number): void;
+  /** Makes the page read from this node. With undefined, the page chooses a current one. */
+  watch(node: number | undefined): void;
 }
 
 /** The time span of the charts. */
@@ -54,22 +72,24 @@ export const STATUS_PACE = { lively: 1_000, calm: 2_000, hidden: 5_000 };
 const VIEWS_ASKED = 512;
 /** Enough views for the first picture, so that it need not wait for older ones. */
 const VIEWS_FIRST = 16;
-/** A node that lags by more blocks is not used as the source of views. */
-const BEHIND_MAX = 40;
 /** The window over which finality and CPU use are measured. */
 const LOOKS_MS = 10_000;
 
 export function startFeed(site: Site): Feed {
   const looks: NodeStatus[][] = site.nodes.map(() => []);
   const answers = site.nodes.map(() => true);
-  const control = site.token === undefined ? undefined : createControl(site.token);
+  const control = site.token === undefined ? undefined : createControl(site.token, askTestnet);
+  const currentHeightAfter = createCurrentHeight();
   let window: ViewWindow = createViewWindow(SPAN_MS);
   let chosen: number | undefined;
   let viewpoint = 0;
   let weights: readonly number[] = [];
   let highest = { height: 0, atMs: undefined as number | undefined };
   let testnet: TestnetStatus | undefined;
+  const testnetRequests = { sent: 0, taken: 0 };
+  let currentHeight = 0;
   let hasMarkets = false;
+  let hasMoney: boolean | undefined;
   let bands: readonly Band[] = [];
 
   function noteHeight(height: number, atMs: number | undefined): void {
@@ -77,9 +97,12 @@ export function startFeed(site: Site): Feed {
       highest = { height, atMs };
   }
 
+  const rowsOf = (): readonly NodeRow[] =>
+    site.nodes.map((path, index) => rowOf({ path, index, currentHeight, looks: looks[index] ?? [], isAnswering: answers[index] === true }));
+
   function show(): void {
     const nowMs = Date.now();
-    const nodes = site.nodes.map((path, index) => rowOf({ path, index, looks: looks[index] ?? [], isAnswering: answers[index] === true }));
+    const nodes = rowsOf();
     const witnesses = nodes.map(({ name, status }) => ({ name, said: status }));
     const spans = nodes.flatMap(({ status }, index) => (status === undefined ? [] : [spanOf(looks[index] ?? [], status)]));
     const { views } = window;
@@ -91,6 +114,7 @@ export function startFeed(site: Site): Feed {
         nowMs,
         weights,
         reportedWhy: testnet?.why,
+        reportedAbsent: testnet && absentVotersOf(testnet),
       }),
       nowMs,
       finalHeight: highest.height,
@@ -98,8 +122,11 @@ export function startFeed(site: Site): Feed {
       views,
       weights,
       viewpoint,
+      isChosen: chosen !== undefined,
       nodes,
       testnet,
+      isTestnetLost: testnet === undefined && testnetRequests.taken > 0,
+      hasMoney,
       bands,
       hasMarkets,
       finality: { medianMs: quantileMs(spans, 0.5), slowMs: quantileMs(spans, 0.99) },
@@ -134,8 +161,12 @@ export function startFeed(site: Site): Feed {
     const reported =
       site.testnet === undefined ? [await ask("v1/status")] : listOf(await ask("statuses"), (each) => each, site.nodes.length);
     for (const index of site.nodes.keys()) takeStatus(index, nodeStatusOf(reported?.[index]));
+    const before = viewpoint;
+    currentHeight = currentHeightAfter(Math.max(0, ...rowsOf().map(({ status }) => status?.finalHeight ?? 0)), Date.now());
     chooseViewpoint();
-    if (looks.some((own) => own.length === 1)) show();
+    // The views bring most updates, but not while their node is slow or gone.
+    const isOverdue = Date.now() - state.value.nowMs > STATUS_PACE.lively;
+    if (viewpoint !== before || isOverdue || looks.some((own) => own.length === 1)) show();
   }
 
   function takeStatus(index: number, status: NodeStatus | undefined): void {
@@ -146,6 +177,7 @@ export function startFeed(site: Site): Feed {
     // A new testnet runs at this address. Against the state of the old one, its nodes' data would look invalid.
     if (site.testnet !== undefined && status.chainId !== (own[0] ?? status).chainId) return location.reload();
     hasMarkets ||= status.hasMarkets;
+    hasMoney = status.hasMoney;
     // The node has restarted, so its counters were reset.
     if ((own.at(-1)?.uptimeMs ?? 0) > status.uptimeMs) own.length = 0;
     if (own.length === 0 || !wasAnswering) void reloadIfReplaced(site);
@@ -155,23 +187,28 @@ export function startFeed(site: Site): Feed {
     noteHeight(status.finalHeight, highest.height === 0 ? undefined : Date.now());
   }
 
-  /** Unless the user has chosen a node, takes the first one that responds and has caught up. */
   function chooseViewpoint(): void {
-    const isGood = (index: number): boolean =>
-      answers[index] === true && (looks[index]?.at(-1)?.finalHeight ?? highest.height) > highest.height - BEHIND_MAX;
-    if (chosen !== undefined || isGood(viewpoint)) return;
-    const better = site.nodes.findIndex((_, index) => isGood(index));
-    if (better >= 0) turnTo(better);
-  }
-
-  function turnTo(node: number): void {
+    const candidates = rowsOf().map(({ status, isCurrent }, index) => ({
+      finalHeight: status?.finalHeight,
+      isCurrent,
+      isHealthy: testnet?.healthy.includes(index) ?? true,
+    }));
+    const node = chosen ?? bestNodeOf(candidates, viewpoint);
+    if (node === viewpoint) return;
     viewpoint = node;
     window = createViewWindow(SPAN_MS);
   }
 
   async function askTestnet(): Promise<void> {
-    testnet = await askTestnetStatus();
+    const request = ++testnetRequests.sent;
+    const status = await askTestnetStatus();
+    // A poll must not undo what a later request has shown.
+    if (request < testnetRequests.taken) return;
+    testnetRequests.taken = request;
+    testnet = status;
     if (testnet !== undefined) bands = bandsAfter(bands, testnet, Date.now());
+    chooseViewpoint();
+    show();
   }
 
   const state = createStore<FeedState>({
@@ -181,8 +218,11 @@ export function startFeed(site: Site): Feed {
     views: [],
     weights: [],
     viewpoint,
+    isChosen: false,
     nodes: [],
     testnet,
+    isTestnetLost: false,
+    hasMoney,
     bands,
     hasMarkets,
     verdict: { state: "unknown", word: "Connecting", sentence: "" },
@@ -197,7 +237,8 @@ export function startFeed(site: Site): Feed {
     control,
     watch(node) {
       chosen = node;
-      turnTo(node);
+      chooseViewpoint();
+      show();
     },
   };
 }
@@ -207,8 +248,9 @@ function rowOf(given: {
   readonly index: number;
   readonly looks: readonly NodeStatus[];
   readonly isAnswering: boolean;
+  readonly currentHeight: number;
 }): NodeRow {
-  const { path, index, looks, isAnswering } = given;
+  const { path, index, looks, isAnswering, currentHeight } = given;
   const [first, last] = [looks[0], looks.at(-1)];
   const isKnown = isAnswering && first !== undefined && last !== undefined;
   const spanMs = isKnown ? last.uptimeMs - first.uptimeMs : 0;
@@ -217,6 +259,7 @@ function rowOf(given: {
     path,
     name: validator === undefined ? (path === "." ? "this node" : `v${index}`) : `v${validator}`,
     status: isKnown ? last : undefined,
+    isCurrent: isKnown && last.finalHeight >= currentHeight,
     cpuShare: isKnown && spanMs > 0 ? (last.cpuMs - first.cpuMs) / spanMs : undefined,
   };
 }

@@ -15,6 +15,9 @@ const status = select(statusRoute.response, [
   "hasStoppedSigning?",
   "hasDiverged?",
   "leaders?",
+  "equivocations?",
+  "modules?",
+  "applicationModule?",
   "signer?",
   { "voting?": ["validators"] },
   "pool",
@@ -44,6 +47,8 @@ export function nodeStatusOf(json: unknown) {
     /** The whole response, for the panels of modules. */
     json: json as JsonObject,
     hasMarkets: markets !== undefined && finalHeight >= markets.fromHeight,
+    /** A consortium has a fee asset too, but without any supply. */
+    hasMoney: response.modules?.includes("consortium") !== true || response.applicationModule === "consortium",
     hasStopped: hasStoppedSigning === true || hasDiverged === true,
     sealing: sealing && { ...sealing, isLive: sealing.phase === "live", ordered },
   };

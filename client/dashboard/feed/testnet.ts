@@ -1,7 +1,8 @@
 /** The client of the testnet's control API: status and commands. Commands are those of `npm run testnet -- …`. */
 
+import { t } from "../../../types/schema/index.ts";
 import { integerOf, listOf, objectOf, textOf } from "../../json.ts";
-import { numberOf } from "../ask.ts";
+import { ask, numberOf } from "../ask.ts";
 
 export interface TestnetStatus {
   readonly name: string;
@@ -12,6 +13,14 @@ export interface TestnetStatus {
   readonly transactionsFinal: number;
   /** up, byzantine, paused, killed and so on, by validator. */
   readonly states: readonly string[];
+  /** The validators that run and sign nothing. */
+  readonly notSigning: readonly number[];
+  /** TN60: the validators that reach each other. Only the testnet decides which group has a quorum. */
+  readonly groups: readonly { readonly validators: readonly number[]; readonly hasQuorum: boolean }[];
+  /** TN16: the validators that clients should use. */
+  readonly healthy: readonly number[];
+  /** The full nodes and twins that were added. */
+  readonly guests: readonly { readonly guest: string; readonly state: string; readonly finalHeight: number | null }[];
   /** The other node of each validator that has two, such as "standby b" or "node a killed". */
   readonly standbys?: Readonly<Record<number, string>>;
 }
@@ -30,17 +39,15 @@ const FAULTS_MAX = 4_096;
 /** Allows for a validator's restart, which may take a minute. */
 const DEADLINE_MS = 80_000;
 
-/** Needs no token. Undefined if the testnet does not respond. */
-export async function askTestnetStatus(): Promise<TestnetStatus | undefined> {
-  try {
-    const response = await fetch("control", { signal: AbortSignal.timeout(DEADLINE_MS) });
-    return testnetStatusOf(await response.json());
-  } catch {
-    return undefined;
-  }
-}
+const indices = t.list(t.u32, VALIDATORS_MAX);
+const groups = t.list(t.object({ validators: indices, hasQuorum: t.bool }), VALIDATORS_MAX);
+const guests = t.list(t.object({ guest: t.string, state: t.string, finalHeight: t.nullable(t.u64) }), VALIDATORS_MAX);
 
-export function createControl(token: string): TestnetControl {
+/** Needs no token. Undefined if the testnet does not respond. */
+export const askTestnetStatus = async (): Promise<TestnetStatus | undefined> => testnetStatusOf(await ask("control"));
+
+/** `renew` fetches the status. A command ends only after that, so that the page shows its effect by then. */
+export function createControl(token: string, renew: () => Promise<void>): TestnetControl {
   async function send(command: string): Promise<unknown> {
     const response = await fetch("control", {
       method: "POST",
@@ -55,8 +62,9 @@ export function createControl(token: string): TestnetControl {
     async tell(command) {
       try {
         const json = objectOf(await send(command));
-        const done = textOf(json?.done);
-        if (done !== undefined) return { isDone: true, text: done };
+        await renew();
+        // The text of `status` and `help` has no small bound.
+        if (typeof json?.done === "string") return { isDone: true, text: json.done };
         return { isDone: false, text: textOf(objectOf(json?.error)?.message) ?? "the testnet does not respond" };
       } catch {
         return { isDone: false, text: "the testnet does not respond: it may have ended" };
@@ -77,6 +85,10 @@ export function testnetStatusOf(value: unknown): TestnetStatus | undefined {
   return {
     name,
     states,
+    notSigning: (json.validators as unknown[]).flatMap((row, validator) => (objectOf(row)?.isSigning === false ? validator : [])),
+    groups: groups.read(json.groups) ?? [],
+    healthy: indices.read(json.healthy) ?? [],
+    guests: guests.read(json.guests) ?? [],
     isFinal: json.isFinal === true,
     why: textOf(json.why),
     ...(json.signers !== undefined && { standbys: Object.fromEntries(listOf(json.signers, standbyOf, VALIDATORS_MAX) ?? []) }),
@@ -92,6 +104,14 @@ function standbyOf(item: unknown): readonly [number, string] {
   const [name, role] = [textOf(other?.name), textOf(other?.role)];
   const text = role === "standby" ? `standby ${name}` : `node ${name} ${role === undefined ? textOf(other?.state) : "not ready"}`;
   return [integerOf(row?.validator) ?? -1, other === undefined ? "" : text];
+}
+
+/** The validators whose votes cannot reach a quorum, whatever the nodes have noticed so far. */
+export function absentVotersOf({ states, notSigning, groups: all }: TestnetStatus): readonly number[] {
+  const members = all.find(({ hasQuorum }) => hasQuorum)?.validators ?? [];
+  const votes = (state: string, validator: number): boolean =>
+    (state === "up" || state === "byzantine") && members.includes(validator) && !notSigning.includes(validator);
+  return states.flatMap((state, validator) => (votes(state, validator) ? [] : validator));
 }
 
 /** The period during which a fault was active or a validator was not up. */

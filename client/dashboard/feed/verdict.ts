@@ -2,6 +2,7 @@
  *  its faults. */
 
 import type { Voting, VotingState } from "../../../types/rpc/status.ts";
+import { isQuorum } from "../../../types/votes/validator_set.ts";
 import { capitalized } from "../words.ts";
 
 export interface Witness {
@@ -21,8 +22,10 @@ export interface ResultInput {
   /** When any node last reported a new final height. Undefined if none has. */
   readonly lastFinalMs: number | undefined;
   readonly nowMs: number;
-  /** The testnet's own explanation; it knows which validators were killed. */
+  /** TN60: why the testnet says that nothing becomes final. It knows its faults, so its word counts at once. */
   readonly reportedWhy: string | undefined;
+  /** The validators that the testnet knows to be down, cut off or not signing. */
+  readonly reportedAbsent?: readonly number[] | undefined;
   readonly weights: readonly number[];
 }
 
@@ -50,7 +53,7 @@ export function verdictOf(input: ResultInput): Verdict {
       sentence: sentenceCase(reportedWhy ?? commonReason(answering) ?? "waiting for the first final block"),
     };
   }
-  if (lastFinalMs === undefined || nowMs - lastFinalMs > QUIET_MS_MAX) {
+  if (reportedWhy !== undefined || lastFinalMs === undefined || nowMs - lastFinalMs > QUIET_MS_MAX) {
     const why = reportedWhy ?? commonReason(answering) ?? "no node reports a reason";
     return { state: "stopped", word: "Not final", sentence: sentenceCase(why) };
   }
@@ -72,18 +75,19 @@ function commonReason(witnesses: readonly Witness[]): string | undefined {
 }
 
 /** Describes which validators vote, and whether the chain tolerates another failure. */
-function describeVoters({ witnesses, weights }: ResultInput): string {
+function describeVoters({ witnesses, weights, reportedAbsent = [] }: ResultInput): string {
   const statuses = witnesses.map(({ said }) => said);
   const states = weights.map((_, validator) => votingStateOf(validator, statuses));
-  const silent = states.flatMap((state, validator) => (state === "silent" ? [validator] : []));
+  const silent = states.flatMap((state, validator) => (state === "silent" || reportedAbsent.includes(validator) ? [validator] : []));
   if (silent.length === 0 && (states.length === 0 || states.includes("unknown"))) return "New blocks become final.";
   if (silent.length === 0) return weights.length === 1 ? "The only validator votes." : `All ${weights.length} validators vote.`;
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const present = weights.filter((_, index) => !silent.includes(index));
   const weight = present.reduce((sum, each) => sum + each, 0);
-  const isNarrow = 3 * (weight - Math.max(...present)) <= 2 * total;
+  const isNarrow = !isQuorum(weight - Math.max(...present), total);
   const who = `${listNames(silent)} ${silent.length === 1 ? "does" : "do"} not vote`;
-  if (3 * weight <= 2 * total) return `${who} in time, and the others are no quorum.`;
+  // Blocks become final, so some of the silent ones are only late.
+  if (!isQuorum(weight, total)) return `${who} in time.`;
   const whose = `${who}; the others have a quorum`;
   return isNarrow ? `${whose}, but one more failure would stop the chain.` : `${whose}.`;
 }

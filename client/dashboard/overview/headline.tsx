@@ -9,11 +9,13 @@ import { HeadProof } from "./head_proof.tsx";
 import { eachFrame, heightShown } from "./playout.ts";
 
 export function Headline({ feed }: { readonly feed: Feed }) {
-  const { verdict, finality, testnet, views, nodes } = useStore(feed.state);
+  const { verdict, finality, testnet, views, nodes, viewpoint } = useStore(feed.state);
   const { state, word, sentence } = verdict;
   const isFast = nodes.some(({ status }) => status?.fastFromHeight !== undefined);
   const lastSecond = views.filter(({ startMs, executed }) => executed !== undefined && startMs > Date.now() - 5_000);
   const perSecond = lastSecond.reduce((sum, { executed }) => sum + (executed?.transactionCount ?? 0), 0) / 5;
+  // The views of a node that is down or cut off say nothing about the chain.
+  const isCounted = nodes[viewpoint]?.isCurrent === true;
   return (
     <section class={`headline ${state}`} aria-label="Is it final?">
       <div class="answer" role="status">
@@ -32,8 +34,8 @@ export function Headline({ feed }: { readonly feed: Feed }) {
         />
         <Figure
           name="Throughput"
-          value={`${numberText(Math.round(perSecond))} tx/s`}
-          more={`${countOf(Math.round(lastSecond.length / 5), "block")}/s`}
+          value={isCounted ? `${numberText(Math.round(perSecond))} tx/s` : "–"}
+          more={isCounted ? `${countOf(Math.round(lastSecond.length / 5), "block")}/s` : "not known"}
         />
       </dl>
       <ul class="faults" aria-label="Faults">
@@ -66,9 +68,10 @@ function Height({ feed }: { readonly feed: Feed }) {
       if (element !== null && element.textContent !== text) element.textContent = text;
     };
     return eachFrame(feed, () => {
-      const { views, finalHeight, lastFinalMs } = feed.state.value;
+      const { views, finalHeight, lastFinalMs, nodes, viewpoint, verdict } = feed.state.value;
       const nowMs = Date.now();
-      const shown = Math.min(finalHeight, heightShown(views, nowMs) ?? finalHeight);
+      const isMoving = verdict.state === "final" && nodes[viewpoint]?.isCurrent === true;
+      const shown = isMoving ? Math.min(finalHeight, heightShown(views, nowMs) ?? finalHeight) : finalHeight;
       write(height.current, numberText(shown));
       write(age.current, lastFinalMs === undefined ? "" : `${spanText(nowMs - lastFinalMs)} ago`);
     });

@@ -8,9 +8,9 @@ import { useAssets } from "../use_assets.ts";
 import { bytesText, countOf, msText, numberText, shortHash } from "../words.ts";
 
 export function Lanes({ feed }: { readonly feed: Feed }) {
-  const { nodes, viewpoint } = useStore(feed.state);
+  const { nodes, viewpoint, hasMoney } = useStore(feed.state);
   const status = nodes[viewpoint]?.status ?? nodes.find((node) => node.status !== undefined)?.status;
-  const catalog = useAssets(status?.builders === undefined ? undefined : nodes[viewpoint]?.path);
+  const catalog = useAssets(status?.builders === undefined || !hasMoney ? undefined : nodes[viewpoint]?.path);
   if (status === undefined) return null;
   const paidText = (paid: bigint): string => (catalog === undefined ? "…" : unitsOf(catalog).amountText(catalog.feeAsset, paid));
   const { pool, sealing, builders } = status;
@@ -40,7 +40,7 @@ export function Lanes({ feed }: { readonly feed: Feed }) {
           </p>
         </section>
       )}
-      {builders !== undefined && (
+      {builders !== undefined && hasMoney && (
         <section class="panel">
           <h2>Builders</h2>
           <Shares builders={builders.blocksByBuilders} proposers={builders.blocksBySelf} />

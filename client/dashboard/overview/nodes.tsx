@@ -61,13 +61,27 @@ function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly 
           ? reported
           : status === undefined
             ? "no response"
-            : status.hasStopped
+            : status.hasStopped || testnet?.notSigning.includes(index)
               ? "not signing"
               : "up",
       own: status && { cpuShare, memoryBytes: status.memoryBytes, uptimeMs: status.uptimeMs, runtime: status.runtime },
     };
   });
-  if (nodes.length > 1) return asked;
+  const guests = (testnet?.guests ?? []).map(
+    ({ guest, state, finalHeight }): Seen => ({
+      name: guest,
+      state: state === "up" && finalHeight === null ? "no response" : state,
+      isUp: finalHeight !== null,
+      roles: guest.startsWith("f") ? "full node" : "twin",
+      finalHeight: finalHeight ?? undefined,
+      roundTripMs: undefined,
+      leader: undefined,
+      hasEquivocated: false,
+      isSilent: false,
+      own: undefined,
+    }),
+  );
+  if (nodes.length > 1) return [...asked, ...guests];
   const others = weights.flatMap((_, validator): readonly Seen[] => {
     if (validator === witness?.validator) return [];
     const peer = peerOf(validator);
@@ -81,7 +95,7 @@ function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): readonly 
     };
     return [{ name: `v${validator}`, isUp: peer !== undefined, state: peer === undefined ? "not connected" : "connected", ...seen }];
   });
-  return [...asked, ...others];
+  return [...asked, ...others, ...guests];
 }
 
 export function Nodes({ feed }: { readonly feed: Feed }) {

@@ -2,6 +2,7 @@
 
 import type { Feed } from "../feed/feed.ts";
 import { Charts } from "./charts.tsx";
+import { Equivocations } from "./equivocations.tsx";
 import { Headline } from "./headline.tsx";
 import { Lanes } from "./lanes.tsx";
 import { Nodes } from "./nodes.tsx";
@@ -11,6 +12,7 @@ export function Overview({ feed }: { readonly feed: Feed }) {
   return (
     <>
       <Headline feed={feed} />
+      <Equivocations feed={feed} />
       <Votes feed={feed} />
       <Charts feed={feed} />
       <Lanes feed={feed} />

@@ -6,6 +6,7 @@ import type { Feed, FeedState } from "../feed/feed.ts";
 import { medianOf } from "../feed/seconds.ts";
 import { outcomesOf, type SeenView, voteDelayMs } from "../feed/views.ts";
 import { colour, useScheme, useWidth } from "../look/scheme.ts";
+import { NodeChoice } from "../source.tsx";
 import { useStore } from "../store.ts";
 import { capitalized, msText, spanText } from "../words.ts";
 import { type Column, columnsIn, columnWidth, DELAYS_MS, type Palette, paintVotes, pictureHeight, scaleOf } from "./paint_votes.ts";
@@ -17,7 +18,7 @@ const LOST_SHOWN = 3;
 
 export function Votes({ feed }: { readonly feed: Feed }) {
   const state = useStore(feed.state);
-  const { views, weights, nodes, viewpoint } = state;
+  const { views, weights } = state;
   const [scaleMs, setScaleMs] = useState(0);
   const rowHeight = rowHeightFor(weights.length);
   const recent = views.slice(-VIEWS_CHECKED - 2, -2);
@@ -26,18 +27,7 @@ export function Votes({ feed }: { readonly feed: Feed }) {
       <header>
         <h2 id="votes-title">Votes by view</h2>
         <Legend />
-        {nodes.length > 1 && (
-          <label>
-            as seen by{" "}
-            <select value={viewpoint} onChange={(event) => feed.watch(Number(event.currentTarget.value))}>
-              {nodes.map(({ name }, index) => (
-                <option key={name} value={index}>
-                  {name}
-                </option>
-              ))}
-            </select>
-          </label>
-        )}
+        <NodeChoice feed={feed} label="as seen by" />
       </header>
       {weights.length > 0 && (
         <div class="score">
@@ -214,10 +204,12 @@ function readPalette(): Palette {
   };
 }
 
-function LostViews({ state: { views, nowMs } }: { readonly state: FeedState }) {
+function LostViews({ state: { views, nowMs, nodes, viewpoint } }: { readonly state: FeedState }) {
   const outcomes = outcomesOf(views);
   const lost = views.filter((_, index) => outcomes[index] === "lost");
   const spanMs = nowMs - (views[0]?.startMs ?? nowMs);
+  if (nodes[viewpoint]?.status === undefined)
+    return nodes.length === 0 ? null : <p class="soft">No response from {nodes[viewpoint]?.name}.</p>;
   if (lost.length === 0) return <p class="soft">No view failed in the last {spanText(Math.max(1_000, spanMs))}.</p>;
   return (
     <>

@@ -41,7 +41,7 @@ export const prove = <Type extends Question["type"]>(path: string, question: Que
 
 const AGAIN_MS = 1_000;
 /** Reasons for a missing proof that are transient. */
-const PASSING: ReadonlySet<string> = new Set(["unanswered", "notCertified", "notFinal", "stale", "behind"]);
+const PASSING: ReadonlySet<string> = new Set(["unanswered", "notCertified", "notFinal", "stale", "behind", "changed"]);
 
 /** `useVerdict` for the questions that every chain answers. */
 export const useProof = <Type extends Question["type"]>(

@@ -34,6 +34,7 @@ export type Verdict<Value> =
         | "wrongSubaccount"
         | "otherEvent"
         | "incomplete"
+        | "changed"
         | "unanswered"
         | "noProof"
         | "otherOwner";

@@ -10,6 +10,7 @@ type Reason = Extract<Verdict<unknown>, { readonly ok: false }>["reason"];
 const NOT_YET = {
   unanswered: "not checked: the node does not respond",
   notCertified: "not proven yet: the next blocks bring the proof",
+  changed: "not proven: it has changed since",
   notFinal: "not final yet",
   behind: "not proven yet: the node is behind",
   stale: "not proven: the node's data is stale",
@@ -32,8 +33,8 @@ const FALSE: Readonly<Record<Exclude<Reason, keyof typeof NOT_YET>, string>> = {
   malformedCertificate: "the certificate cannot be read",
   malformedProof: "the proof cannot be read",
   wrongRoot: "the record is not in the state that the validators certified",
-  wrongKey: "the record belongs to another account",
-  notAdjacent: "the proof does not show that there is no account",
+  wrongKey: "the proof is for another key",
+  notAdjacent: "the proof does not show that the key is absent",
   malformedBoundary: "it cannot prove the changes of the validator set",
   otherCheckpoint: "its validator set differs from the trusted one",
   wrongSubaccount: "the proof is for another subaccount",

@@ -1,6 +1,7 @@
 /** Load, its forecast, and the prices that follow it. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
+import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
@@ -26,7 +27,7 @@ export function Page({ node }: PageProps) {
   const [series, choose] = useState("transaction");
   const quote = useResponse(`${node}${feesRoute.path}`, feesRoute.response.read, EVERY_MS);
   const forecast = useResponse(`${node}${forecastRoute.path}?series=${series}`, forecastRoute.response.read, EVERY_MS);
-  if (quote === undefined || quote === null) return <p role="status">{quote === null ? "The node does not respond." : "Loading…"}</p>;
+  if (quote === undefined || quote === null) return <Nothing answer={quote === null ? null : undefined} what="fees module" />;
   return (
     <>
       <section class="panel">

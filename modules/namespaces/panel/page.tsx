@@ -1,6 +1,7 @@
 /** The namespaces, and the newest entries of one of them. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
+import { Nothing } from "../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
@@ -8,8 +9,10 @@ import { bytesText, momentText, numberText, shortHash } from "../../../client/da
 import { toHex } from "../../../types/bytes.ts";
 import { t } from "../../../types/schema/index.ts";
 import { decodeUtf8 } from "../../../types/schema/utf8.ts";
+import { decodeFrame } from "../wire/frames.ts";
 
 const [LOGS_MAX, ENTRIES_MAX, PREVIEW_BYTES, EVERY_MS] = [50, 10, 48, 1_000];
+const FRAME_ENTRIES_MAX = 5;
 const log = t.object({
   key: t.object({ name: t.string }),
   value: t.object({ writer: t.account, count: t.u64, head: t.hash, lastHeight: t.u64 }),
@@ -26,14 +29,15 @@ export function Page({ node }: PageProps) {
   const [after, setAfter] = useState<string | undefined>(undefined);
   const [chosen, setChosen] = useState<string | undefined>(undefined);
   const page = useResponse(`${base}/tables/logs?count=${LOGS_MAX}${after === undefined ? "" : `&after=${after}`}`, LOGS.read, EVERY_MS);
-  if (!page) return <p role="status">{page === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!page) return <Nothing answer={page === null ? null : undefined} what="namespaces module" />;
   const shown = page.entries.find(({ key }) => key.name === chosen) ?? page.entries[0];
   return (
     <>
       <section class="panel">
         <h1>Namespaces</h1>
         <p>
-          Logs that the chain orders for rollups, as this node reports them. <code>sealstone namespace follow</code> verifies them.
+          Logs that the chain orders for replicas and rollups, as this node reports them. <code>sealstone namespace follow</code> verifies
+          them.
           {shown === undefined && " None is open yet."}
         </p>
         <Table
@@ -84,10 +88,32 @@ function Entries({ base, name, count }: { readonly base: string; readonly name: 
           accountLink(sender),
           shortHash(bundleHash),
           data && bytesText(data.length),
-          data && <code key="data">{previewOf(data)}</code>,
+          data && <Data key="data" data={data} />,
         ])}
       />
     </section>
+  );
+}
+
+/** SM1: `replicate` appends frames, each with the entries of one or more calls. */
+function Data({ data }: { readonly data: Uint8Array }) {
+  const frame = decodeFrame(data);
+  if (frame?.type === "digest")
+    return (
+      <>
+        A replica's digest at entry {numberText(frame.checkpoint)}: <code>{shortHash(frame.digest)}</code>
+      </>
+    );
+  const entries = frame?.entries ?? [data];
+  return (
+    <>
+      {entries.slice(0, FRAME_ENTRIES_MAX).map((each, at) => (
+        <div key={at}>
+          <code>{previewOf(each)}</code>
+        </div>
+      ))}
+      {entries.length > FRAME_ENTRIES_MAX && <small>and {numberText(entries.length - FRAME_ENTRIES_MAX)} more</small>}
+    </>
   );
 }
 

@@ -1,6 +1,6 @@
 /** How much of the state is hot and cold, the latest evictions and revivals, and the cold money of one id. All of it is one node's word. */
 
-import { Facts, type TraceEvent } from "../../../client/dashboard/explorer/facts.tsx";
+import { Facts, Nothing, type TraceEvent } from "../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
@@ -26,7 +26,7 @@ export function Page({ node, route }: PageProps) {
   const catalog = useAssets(node);
   const account = ID.test(route.name ?? "") ? route.name : undefined;
   const found = useQuery(node, account && `rent/queries/cold?account=${account}&from=0`, cold.read);
-  if (read === undefined || read === null) return <p role="status">{read === null ? "The node does not respond." : "Loading…"}</p>;
+  if (read === undefined || read === null) return <Nothing answer={read === null ? null : undefined} what="rent module" />;
   const fundsText = ({ asset, amount }: { readonly asset: number; readonly amount: bigint }): string =>
     catalog === undefined ? "…" : unitsOf(catalog).amountText(asset, amount);
   const facts: readonly TraceEvent[] = [

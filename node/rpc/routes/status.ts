@@ -1,9 +1,12 @@
 /** `GET /v1/status`: this node's progress, its peers and its use of resources, and what finality waits for. */
 
 import process from "node:process";
+import { hashHeader } from "../../../crypto/hashes.ts";
+import type { Equivocation } from "../../../types/rpc/equivocation.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import { type buildersStatus, statusRoute } from "../../../types/rpc/status.ts";
 import type { Infer } from "../../../types/schema/index.ts";
+import { type Evidence, offenceOf } from "../../../types/votes/evidence.ts";
 import { withFields } from "../../modules/added_fields.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { NodeCore } from "../core.ts";
@@ -48,6 +51,19 @@ function historyGapsOf({ oldestHeight }: NodeCore, modules: readonly HostedModul
   return gaps.length === 0 ? undefined : gaps;
 }
 
+function equivocationsOf({ replica }: NodeCore): Status["equivocations"] {
+  const all = replica.leaders.flatMap(({ evidence }) =>
+    evidence === undefined ? [] : { ...offenceOf(evidence), first: signedOf(evidence.first), second: signedOf(evidence.second) },
+  );
+  return all.length === 0 ? undefined : all;
+}
+
+function signedOf({ signature, ...signed }: Evidence["first"]): Equivocation["first"] {
+  if ("header" in signed) return { kind: "proposal", height: signed.header.height, blockHash: hashHeader(signed.header), signature };
+  const { kind, height, blockHash } = signed.ballot;
+  return { kind, height, blockHash, signature };
+}
+
 function sharedChecksOf({ sharedChecks }: NodeCore): Status["sharedChecks"] {
   if (sharedChecks === undefined) return undefined;
   const { isTrusting, checked, attested, attestationCount } = sharedChecks;
@@ -90,6 +106,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     whyNotFinal: whyNotFinalOf(core),
     revision: core.revision(),
     leaders: replica.leaders,
+    equivocations: equivocationsOf(core),
     fastFromHeight: core.fastFromHeight,
     finality: core.finality,
     fastFinality: replica.fastFinality,
@@ -99,6 +116,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     hasOrderLinks: core.orderLinks && true,
     ...ofModules,
     modules: core.declared?.active.map(({ api }) => api.name),
+    applicationModule: core.declared?.active.find(({ api }) => api.isApplication)?.api.name,
     memoryBytes: process.memoryUsage.rss(),
     cpuMs: Math.round((cpu.user + cpu.system) / 1_000),
     uptimeMs: Math.round(performance.now() - identity.startedAtMs),

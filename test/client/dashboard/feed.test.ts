@@ -4,6 +4,7 @@ import t from "tap";
 import { finalBlocksOf, secondsOf } from "../../../client/dashboard/feed/seconds.ts";
 import { bandsAfter, type TestnetStatus, testnetStatusOf } from "../../../client/dashboard/feed/testnet.ts";
 import { type ResultInput, troubleOf, verdictOf } from "../../../client/dashboard/feed/verdict.ts";
+import { bestNodeOf, createCurrentHeight } from "../../../client/dashboard/feed/viewpoint.ts";
 import { createViewWindow, latestViewsOf, outcomesOf, type SeenView } from "../../../client/dashboard/feed/views.ts";
 import type { VotingState } from "../../../types/rpc/status.ts";
 
@@ -96,6 +97,8 @@ t.test("verdictOf: the response, and why", async (t) => {
     state: "stopped",
     sentence: "Only 1, 2 are up.",
   });
+  t.match(verdictOf({ ...input, reportedWhy: "no quorum" }), { state: "stopped" }, "TN60: the testnet's word counts at once");
+  t.match(verdictOf({ ...input, reportedAbsent: [0] }), { state: "final", sentence: /^v0 does not vote/ });
   t.match(verdictOf({ ...input, witnesses: [{ name: "v0", said: undefined }] }), { state: "unknown" });
   t.match(verdictOf({ ...input, witnesses: [node("v0", 0)] }), { state: "starting" });
 });
@@ -110,4 +113,19 @@ t.test("bandsAfter: faults and validators that are not up, from their beginning 
   ]);
   const healed = bandsAfter(begun, status([], ["up", "killed"]), NOW + 1_000);
   t.match(healed, [{ toMs: NOW + 1_000 }, { label: "v1 killed", fromMs: NOW, toMs: undefined }]);
+});
+
+t.test("bestNodeOf: the page leaves a node that is down, behind or cut off, and otherwise stays", async (t) => {
+  const heightAfter = createCurrentHeight();
+  t.same([heightAfter(10, 0), heightAfter(11, 1_000), heightAfter(12, 2_000), heightAfter(13, 3_000)], [10, 10, 10, 11]);
+  const good = { finalHeight: 13, isCurrent: true, isHealthy: true };
+  const [down, behind, cutOff] = [
+    { ...good, finalHeight: undefined },
+    { ...good, finalHeight: 9, isCurrent: false },
+    { ...good, isHealthy: false },
+  ];
+  t.equal(bestNodeOf([good, { ...good, finalHeight: 12 }], 1), 1);
+  for (const bad of [down, behind, cutOff]) t.equal(bestNodeOf([bad, good], 0), 1);
+  t.equal(bestNodeOf([behind, down, cutOff], 0), 2, "during a halt no node is healthy");
+  t.equal(bestNodeOf([down, down], 1), 1);
 });

@@ -1,4 +1,4 @@
-/** Checks a page of the dashboard on a phone and on a desktop. If SCREENSHOTS names a directory, a picture of each goes there. */
+/** Checks a page of the dashboard on a phone and on a desktop. If SCREENSHOTS names a directory, a light and a dark picture of each go there. */
 
 import { join } from "node:path";
 import process from "node:process";
@@ -25,8 +25,12 @@ export async function checkLayout(t: Test, page: Page): Promise<void> {
       t.same(await clippedOf(page), [], `so does its ${pane}`);
     }
     const { SCREENSHOTS } = process.env;
-    const file = `${hash.replace(/\W+/g, "-").slice(1, 24) || "overview"}-${screen.width}.png`;
-    if (SCREENSHOTS !== undefined) await page.screenshot({ path: join(SCREENSHOTS, file), fullPage: true });
+    const file = `${hash.replace(/\W+/g, "-").slice(1, 24) || "overview"}-${screen.width}`;
+    for (const colorScheme of SCREENSHOTS === undefined ? [] : (["dark", "light"] as const)) {
+      await page.emulateMedia({ colorScheme });
+      await clippedOf(page);
+      await page.screenshot({ path: join(SCREENSHOTS, `${file}-${colorScheme}.png`), fullPage: true });
+    }
   }
   t.notMatch(
     await page.locator("body").ariaSnapshot(),

@@ -36,7 +36,7 @@ t.test("without the exchange's modules, the dashboard has no menu, page or reque
   t.same(await page.locator("header nav a").allTextContents(), ["Overview", "Explorer"]);
   t.ok(paths.has("/v1/assets"), "requests are recorded");
   t.same(
-    [...paths].filter((path) => (path.startsWith("/v1/") ? !CLUSTER_ROUTE.test(path) : path.includes("/lazy-"))),
+    [...paths].filter((path) => (path.startsWith("/v1/") ? !CLUSTER_ROUTE.test(path) : /\/lazy-(?!explorer)/.test(path))),
     [],
   );
   await page.close();

@@ -47,7 +47,10 @@ t.test("statusOf: faults leave no quorum, said at once and with the groups", asy
 });
 
 t.test("statusOf: too many are down, silence of unknown cause, disagreement", async (t) => {
-  t.match(look({ states: ["up", "killed", "paused", "up"] }).why, /3 of 4 validators, and only 0, 3 are up/);
+  t.match(
+    look({ states: ["up", "killed", "paused", "up"] }).why,
+    "a quorum is 3 of 4 validators, and only 0, 3 can vote (v1 is killed, v2 is paused)",
+  );
   t.equal(look({ nowMs: 20_000 }).why, WAITS, "what the validators themselves say");
   const own = { finalHeight: 8, view: 9, whyNotFinal: "view 9: leader this node is silent" } as unknown as ValidatorStatus;
   const sample = { atMs: 0, statuses: new Map([[2, own]]), silent: new Map(), finalHeight: 8 };
@@ -64,8 +67,31 @@ t.test("statusOf: canDecide, messages may come through others, and who starts ma
 
 t.test("statusOf: a quorum goes by weight", async (t) => {
   const status = look({ states: ["killed", "up", "up", "up"], weights: [4, 3, 3, 2] });
-  t.match(status, { canDecide: false, why: /^a quorum weighs 9 of 12 \(validators weigh 4, 3, 3, 2\), and only 1, 2, 3 are up$/ });
+  t.match(status, {
+    canDecide: false,
+    why: /^a quorum weighs 9 of 12 \(validators weigh 4, 3, 3, 2\), and only 1, 2, 3 can vote \(v0 is killed\)$/,
+  });
   t.equal(look({ states: ["up", "up", "up", "killed"], weights: [4, 3, 3, 2] }).canDecide, true);
+});
+
+t.test("TN60: a group has a quorum only if enough of its validators run, sign, and reach each other both ways", async (t) => {
+  const groupsOf = (view: Parameters<typeof look>[0]) =>
+    look(view).groups.map(({ validators, hasQuorum }) => `${validators.join("")}${hasQuorum ? "+" : "-"}`);
+  t.same(groupsOf({}), ["0123+"]);
+  t.same(groupsOf({ isOpen: (from) => from !== 0 }), ["123+", "0-"], "nobody hears v0");
+  t.same(groupsOf({ isOpen: (from, to) => from >= 2 || to < 2 }), ["01-", "23-"], "v0 and v1 hear all, and cannot answer");
+  t.same(groupsOf({ isOpen: (from, to) => from !== 0 || to !== 1 }), ["0123+"], "one link is missing");
+  const star = (from: number, to: number): boolean => from === 0 || to === 0;
+  t.same(groupsOf({ isOpen: star }), ["0123+"]);
+  t.same(groupsOf({ isOpen: star, states: ["killed", "up", "up", "up"] }), ["0123-"], "a killed validator passes nothing on");
+  t.same(groupsOf({ states: ["up", "up", "up", "killed"], weights: [0, 1, 1, 1] }), ["0123-"], "a node outside the set has no vote");
+  for (const stop of [{ hasStoppedSigning: true }, { hasDiverged: true }, { signer: { role: "unreachable" } }]) {
+    const statuses = new Map([[1, { finalHeight: 8, view: 9, ...stop } as unknown as ValidatorStatus]]);
+    const status = look({ states: ["up", "up", "killed", "up"], sample: { atMs: 0, statuses, silent: new Map(), finalHeight: 8 } });
+    t.match(status, { isFinal: false, groups: [{ hasQuorum: false }], why: /only 0, 3 can vote \(v1 does not sign, v2 is killed\)$/ });
+    t.match(describeStatus(status), /1 +up, not signing/);
+  }
+  t.match(describeStatus(look({ isOpen: (from) => from !== 0 })), /groups +\{1, 2, 3\} has a quorum, \{0\} has no quorum/);
 });
 
 t.test("describeStatus: traders count as load, and a killed validator's cells stay in their columns", async (t) => {

@@ -112,6 +112,8 @@ t.test("faucet: a transfer that fails or is not executed is an error, but an ope
   t.match(await ask(executed("accountExists", "ok")), { height: 7 });
   await t.rejects(ask(executed("accountTableFull", "payeeNotFound")), { message: /refused the transfer: payeeNotFound/ });
   await t.rejects(ask({ type: "deadline" }), { code: "notExecuted", message: /it still may be/ });
+  await t.rejects(ask({ type: "deadline", transaction: { hash: "ab" } }), { code: "notExecuted", pending: "ab" });
+  t.equal(await ask({ type: "failed", mayHappenUntil: "never" }).catch(({ pending }) => pending), undefined);
 });
 
 t.test("TN14: the faucet serves programs and the dashboard, and no other page or host name", async (t) => {

@@ -1,11 +1,14 @@
 /** Recorded clients and their checkers, without a cluster. */
 
 import { equal } from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
 import { setTimeout as wait } from "node:timers/promises";
 import { runInNewContext } from "node:vm";
 import t from "tap";
 import { checkHistory } from "../../../chaos/history/checker.ts";
 import { ednOf } from "../../../chaos/history/edn.ts";
+import { describeCall } from "../../../chaos/history/history.ts";
 import { linearizable } from "../../../chaos/history/linearizable.ts";
 import { failed } from "../../../chaos/history/recorder.ts";
 import { createRecordedClients } from "../../../testnet/scenarios/recorded/clients.ts";
@@ -50,6 +53,28 @@ t.test("HC1, CF14: a call is failed only if it says so, and unknown if it throws
     "{:type :ok, :process 2, :f :put, :value nil}",
     "",
   ]);
+});
+
+t.test("a call names the validators that have responded to it, and no other server", async (t) => {
+  const urls = [];
+  for (let count = 0; count < 3; count++) {
+    const server = createServer((_, response) => response.setHeader("connection", "close").end()).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    t.teardown(() => server.close());
+    urls.push(`http://127.0.0.1:${server.address().port}`);
+  }
+  const asking =
+    (...order) =>
+    async ({ call }) => {
+      await call("read", undefined, async () => {
+        for (const at of order) await (await fetch(`${urls[at]}/v1/status`)).text();
+        return 1;
+      });
+    };
+  const serving = () => urls.slice(0, 2).map((rpc, validator) => ({ validator, rpc }));
+  const { calls } = await run([asking(1), asking(0, 1, 0), asking(2)], { serving });
+  const described = calls.toSorted((left, right) => left.client - right.client).map(describeCall);
+  t.same(described, ["read() → 1 from V1", "read() → 1 from V1, then V0", "read() → 1"]);
 });
 
 async function looping({ call, isRunning }) {

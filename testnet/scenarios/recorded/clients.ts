@@ -11,8 +11,10 @@ import { createStream } from "../../../chaos/trace/streams.ts";
 import { type Check, checkOf, type FaultEffects, type Observation } from "../../../chaos/verdict/verdict.ts";
 import { CommandFailure, escapeControls, messageOf } from "../../../command/failure.ts";
 import { pause } from "../../../command/pause.ts";
+import type { ServingValidator } from "../../processes/cluster.ts";
 import { type AfterHeal, createAfterHeal } from "./after_heal.ts";
 import { createDuringFaults, type DuringFaults } from "./during_faults.ts";
+import { observeResponses } from "./responders.ts";
 import type { ClientContext, ClientSuite, FundedAccount, ScenarioCluster } from "./suite.ts";
 
 export interface RecordedClients {
@@ -37,6 +39,8 @@ export interface CheckedHistory {
 
 export interface RecordedOptions {
   readonly cluster: ScenarioCluster;
+  /** Lets each call name the validators that have responded to it. */
+  readonly serving?: () => readonly ServingValidator[];
   readonly seed: number;
   readonly isHealed: () => boolean;
   /** How long `end` waits for the clients, beside the deadline of one call. */
@@ -67,6 +71,11 @@ export function createRecordedClients(suite: ClientSuite, options: RecordedOptio
     onAssertion({ client, name, input }, assertion) {
       problems.violation ??= failedAssertion(`Client ${client} failed an assertion in ${name}(${describeValue(input)})`, assertion);
     },
+    observe: (act, onResponse) =>
+      observeResponses(act, (url) => {
+        const validator = options.serving?.().find(({ rpc }) => url.startsWith(`${rpc}/`))?.validator;
+        if (validator !== undefined) onResponse(validator);
+      }),
     limits,
   });
   const cluster = { ...options.cluster, signal: recorder.signal };

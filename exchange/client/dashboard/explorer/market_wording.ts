@@ -6,9 +6,7 @@ import { countOf, dateText, numberText, type Wording } from "../../../../client/
 import type { CallRoute } from "../../../../client/route_caller.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { type Catalog, fetchCatalog } from "../../catalog.ts";
-import { fundsText, priceText, sizeText } from "../units.ts";
-
-export const MARKET_STATE_WORDS: Readonly<Record<string, string>> = { open: "open", noTakers: "post-only", cancelsOnly: "cancel-only" };
+import { fundsText, MARKET_STATE_WORDS, priceText, sizeText } from "../units.ts";
 
 const MODES: Readonly<Record<string, string>> = {
   limit: "limit",

@@ -1,6 +1,7 @@
 /** The newest certified blobs, as one node reports them, and the sampling of one of them by this browser. */
 
 import { useState } from "preact/hooks";
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
@@ -23,7 +24,7 @@ export function Page({ node }: PageProps) {
   // The first blob that the page sees stays, so that a busy chain does not restart the sampling.
   if (chosen === undefined && events[0] !== undefined) setChosen({ number: events[0].fields.number, round: 0 });
   const choose = (number: number): void => setChosen({ number, round: (chosen?.round ?? 0) + 1 });
-  if (!status) return <p role="status">{status === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!status) return <Nothing answer={status === null ? null : undefined} what="blobs module" />;
   return (
     <>
       <section class="panel">

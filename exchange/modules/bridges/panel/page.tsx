@@ -1,5 +1,6 @@
 /** The bridges with their peers, routes, latest packets and claims. All of it is one node's word. */
 
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
@@ -29,7 +30,7 @@ interface EndProps {
 export function Page({ node }: PageProps) {
   const status = useQuery(node, "bridges/queries/status", STATUS.read);
   const catalog = useCatalog(node);
-  if (!status || catalog === undefined) return <p role="status">{status === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!status || catalog === undefined) return <Nothing answer={status === null ? null : undefined} what="bridges module" />;
   const { amountText } = unitsOf(catalog);
   return (
     <>

@@ -1,6 +1,7 @@
 /** The channels with their deposits and challenge periods. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { type Units, unitsOf } from "../../../../client/dashboard/units.ts";
@@ -22,7 +23,7 @@ export function Page({ node }: PageProps) {
   const status = useQuery(node, "channels/queries/status", STATUS.read);
   const channels = useQuery(node, `channels/queries/channelsFrom?from=${from}`, PAGE.read)?.channels ?? [];
   const catalog = useCatalog(node);
-  if (!status || catalog === undefined) return <p role="status">{status === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!status || catalog === undefined) return <Nothing answer={status === null ? null : undefined} what="channels module" />;
   const next = channels.length === PAGE_MAX ? (channels.at(-1)?.channel ?? 0) + 1 : 1;
   return (
     <section class="panel">

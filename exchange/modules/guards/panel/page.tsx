@@ -1,5 +1,6 @@
 /** The paused subaccounts, and the limits of one account. All of it is one node's word. */
 
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../../client/dashboard/use_query.ts";
@@ -35,7 +36,7 @@ function reasonOf({ why, asset, loss, limit, reason }: Infer<typeof pause>, mone
 export function Page({ node, route }: PageProps) {
   const overview = useQuery(node, "guards/queries/overview", OVERVIEW.read);
   const catalog = useCatalog(node);
-  if (!overview || catalog === undefined) return <p role="status">{overview === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!overview || catalog === undefined) return <Nothing answer={overview === null ? null : undefined} what="guards module" />;
   const money: Money = (asset, grains) => {
     const {
       decimals = 0,

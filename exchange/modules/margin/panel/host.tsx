@@ -3,8 +3,8 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { ask } from "../../../../client/dashboard/ask.ts";
+import { accountOf } from "../../../../client/dashboard/explorer/account_response.ts";
 import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
-import { accountOf } from "../../../../client/dashboard/explorer/responses.ts";
 import { troubleOf } from "../../../../client/dashboard/feed/verdict.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { type Done, SessionContext, type Signed } from "../../../../client/dashboard/session.ts";
@@ -34,7 +34,7 @@ export function Host({
   feed,
   node,
   children,
-}: Omit<PageProps, "route"> & { readonly children: (screen: ScreenProps) => ComponentChildren }) {
+}: Pick<PageProps, "feed" | "node"> & { readonly children: (screen: ScreenProps) => ComponentChildren }) {
   const { verdict, nodes } = useStore(feed.state);
   const catalog = useCatalog(node);
   const subaccount = useStore(chosenSubaccount);

@@ -2,7 +2,6 @@
 
 import { lazyPanel } from "../../../../client/dashboard/lazy_panel.tsx";
 import { integerOf, type JsonObject, objectOf } from "../../../../client/json.ts";
-import { fetchMarketWording } from "../../../client/dashboard/explorer/market_wording.ts";
 
 /** The configuration can activate markets too. */
 const isActive = (status: JsonObject): boolean =>
@@ -14,7 +13,8 @@ export const panel = [
   lazyPanel({
     ...common,
     name: "Markets",
-    fetchWording: fetchMarketWording,
+    fetchWording: async (call, signal) =>
+      (await import("../../../client/dashboard/explorer/market_wording.ts")).fetchMarketWording(call, signal),
     pages: ["markets"],
     load: () => import("../../margin/panel/page.tsx"),
   }),

@@ -23,7 +23,7 @@ export function Page({ node, route }: PageProps) {
   const doubts = useQuery(node, "oracles/queries/doubted", doubtedOutput.read)?.feeds ?? [];
   const { feeds = [], timeMs = 0 } = read ?? {};
   const chosen = feeds.find((each) => `${each.feed}` === route.name) ?? feeds[0];
-  const lack = read === undefined ? "Loading…" : read === null ? "The node does not respond." : "The chain has no feeds.";
+  const lack = read === undefined ? "Loading…" : "The chain has no feeds.";
   return (
     <>
       <section class="panel">

@@ -1,10 +1,11 @@
 /** The programs, and for one of them its methods, which can be tried, and its newest calls. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
-import { useQuery } from "../../../../client/dashboard/use_query.ts";
+import { outputOf, useQuery } from "../../../../client/dashboard/use_query.ts";
 import { dateText, momentText, numberText, shortHash } from "../../../../client/dashboard/words.ts";
 import { t } from "../../../../types/schema/index.ts";
 import { type MethodDescription, type NamedAsset, parseMethods } from "../wire/arguments.ts";
@@ -34,7 +35,7 @@ export function Page({ node }: PageProps) {
   const status = useQuery(node, "programs/queries/status", STATUS.read);
   const url = `${node}/v1/modules/programs/tables/instances?count=${ROWS_MAX}${after === undefined ? "" : `&after=${after}`}`;
   const page = useResponse(url, INSTANCES.read, EVERY_MS);
-  if (!page || !status) return <p role="status">{page === null || status === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!page || !status) return <Nothing answer={page === null ? null : undefined} what="programs module" />;
   const shown = page.entries.find(({ key }) => key.program === chosen) ?? page.entries[0];
   return (
     <>
@@ -72,7 +73,7 @@ export function Page({ node }: PageProps) {
 
 function Program({ node, program, name, code }: Readonly<Record<"node" | "program" | "name" | "code", string>>) {
   const base = `${node}/v1/modules/programs`;
-  const exported = useResponse(`${base}/queries/methods?hash=${code}`, t.object({ output: METHODS }).read)?.output;
+  const exported = useResponse(`${base}/queries/methods?hash=${code}`, (json) => outputOf(json, METHODS.read));
   const listed = useResponse(`${node}/v1/assets`, ASSETS.read)?.assets ?? [];
   const assets = listed.map(({ asset, symbol, decimals }) => ({ id: asset, symbol: symbol ?? undefined, decimals }));
   const described = parseMethods(exported?.description ?? "");

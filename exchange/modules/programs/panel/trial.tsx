@@ -47,7 +47,7 @@ export function Trial({ base, program, method, description, assets }: Props) {
 
   function outcomeText(): string {
     if (asked.url === undefined || answer === undefined) return asked.error ?? "";
-    if (answer === null) return "The node does not respond.";
+    if (answer === null) return "The node has no such program or method.";
     const { result, message, output, fuelUsed } = answer.output;
     if (result === "payerNotFound") return "It takes a deposit, so it needs a caller: sealstone program view --caller";
     return result === "ok" ? `${resultText(description, output, assets)} (${numberText(fuelUsed)} fuel)` : `Fails: ${message || result}`;

@@ -1,6 +1,7 @@
 /** The rollups, and the escrow, claims and disputes of one of them. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
@@ -39,7 +40,7 @@ export function Page({ node }: PageProps) {
   const [from, setFrom] = useState(1);
   const [chosen, setChosen] = useState(0);
   const list = useQuery(node, `rollups/queries/list?from=${from}`, LIST.read);
-  if (!list) return <p role="status">{list === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!list) return <Nothing answer={list === null ? null : undefined} what="rollups module" />;
   const shown = (list.rollups.find(({ rollup }) => rollup === chosen) ?? list.rollups[0])?.rollup;
   const hasMore = list.rollups.length === LISTED_MAX;
   return (

@@ -1,5 +1,6 @@
 /** Open offers and announced dividends. All of it is one node's word. */
 
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../../client/dashboard/units.ts";
@@ -23,7 +24,7 @@ export function Page({ node }: PageProps) {
   const offers = useQuery(node, "settlement/queries/openOffers?from=0", OFFERS.read)?.offers ?? [];
   const dividends = useQuery(node, "settlement/queries/openDividends?from=0", DIVIDENDS.read)?.dividends ?? [];
   const catalog = useCatalog(node);
-  if (!status || catalog === undefined) return <p role="status">{status === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!status || catalog === undefined) return <Nothing answer={status === null ? null : undefined} what="settlement module" />;
   const { amountText } = unitsOf(catalog);
   const symbolOf = (asset: number): string => catalog.assets.find((each) => each.asset === asset)?.symbol ?? `asset ${asset}`;
   return (

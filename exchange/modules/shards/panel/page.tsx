@@ -1,5 +1,6 @@
 /** The shards, their markets and their load. All of it is one node's word. */
 
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
@@ -20,7 +21,7 @@ const nameOf = (shard: number): string => (shard === HUB ? "Hub" : `Shard ${shar
 export function Page({ node }: PageProps) {
   const load = useResponse(`${node}${shardsRoute.path}`, shardsRoute.response.read, EVERY_MS);
   const catalog = useCatalog(node);
-  if (!load || catalog === undefined) return <p role="status">{load === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!load || catalog === undefined) return <Nothing answer={load === null ? null : undefined} what="shards module" />;
   const symbolOf = (market: number): string => catalog.markets.find((each) => each.market === market)?.symbol ?? `market ${market}`;
   const { shards, workers, moves, move, timeMs, gasTarget } = load;
   return (

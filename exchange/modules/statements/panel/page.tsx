@@ -1,6 +1,7 @@
 /** The watched accounts, and the newest movements of one of them. All of it is one node's word. */
 
 import { useState } from "preact/hooks";
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
@@ -30,7 +31,7 @@ export function Page({ node }: PageProps) {
   const url = `${base}/tables/watched?count=${ACCOUNTS_MAX}${after === undefined ? "" : `&after=${after}`}`;
   const page = useResponse(url, WATCHED.read, EVERY_MS);
   const catalog = useCatalog(node);
-  if (!page || catalog === undefined) return <p role="status">{page === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!page || catalog === undefined) return <Nothing answer={page === null ? null : undefined} what="statements module" />;
   const { amountText } = unitsOf(catalog);
   const shown = page.entries.find(({ key: { account, asset } }) => account + asset === chosen) ?? page.entries[0];
   return (

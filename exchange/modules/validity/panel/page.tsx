@@ -1,5 +1,6 @@
 /** The private rollups, and all that the public sees of them. It is one node's word. */
 
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
@@ -44,7 +45,7 @@ export function Page({ node }: PageProps) {
   ]
     .sort((left, right) => right.height - left.height || right.index - left.index)
     .slice(0, SHOWN_MAX);
-  if (!status || catalog === undefined) return <p role="status">{status === null ? "The node does not respond." : "Loading…"}</p>;
+  if (!status || catalog === undefined) return <Nothing answer={status === null ? null : undefined} what="validity module" />;
   const { amountText } = unitsOf(catalog);
   const assetOf = (rollup: number): number => status.rollups.find((each) => each.rollup === rollup)?.asset ?? 0;
   return (

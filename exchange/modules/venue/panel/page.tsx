@@ -1,5 +1,6 @@
 /** What the venue has announced, and who may approve it. All of it is one node's word. */
 
+import { Nothing } from "../../../../client/dashboard/explorer/facts.tsx";
 import { useResponse } from "../../../../client/dashboard/explorer/use_response.ts";
 import type { PageProps } from "../../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../../client/dashboard/look/table.tsx";
@@ -16,7 +17,7 @@ const Account = ({ id }: { readonly id: string }) => (
 
 export function Page({ node }: PageProps) {
   const venue = useResponse(`${node}${venueRoute.path}`, venueRoute.response.read, EVERY_MS);
-  if (venue === undefined || venue === null) return <p role="status">{venue === null ? "The node does not respond." : "Loading…"}</p>;
+  if (venue === undefined || venue === null) return <Nothing answer={venue === null ? null : undefined} what="venue module" />;
   const { keys, threshold, guardian, delayMs, timeMs, announcements } = venue;
   return (
     <section class="panel">

@@ -1,7 +1,6 @@
 /** The histories of an account as rows, for the tables and for their CSV files. It is pure. */
 
-import { spelledOut } from "../../../../../client/dashboard/explorer/reasons.ts";
-import { capitalized, dateText, grouped } from "../../../../../client/dashboard/words.ts";
+import { capitalized, dateText, grouped, spelledOut } from "../../../../../client/dashboard/words.ts";
 import { formatUnits } from "../../../../../client/units.ts";
 import type { Side } from "../../../../../types/markets/terms.ts";
 import { type Catalog, formatGrains, formatPrice, formatSize, type MarketInfo } from "../../../../client/catalog.ts";

@@ -1,7 +1,7 @@
 /** Follows the logged-in trader's subaccounts and balances. */
 
 import { useEffect, useState } from "preact/hooks";
-import { accountOf } from "../../../../../client/dashboard/explorer/responses.ts";
+import { accountOf } from "../../../../../client/dashboard/explorer/account_response.ts";
 import { useSession } from "../../../../../client/dashboard/session.ts";
 import { useStore } from "../../../../../client/dashboard/store.ts";
 import { loadAll, loadJson, loadOn, usePolled } from "../../../../../client/dashboard/use_polled.ts";
