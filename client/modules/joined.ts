@@ -30,7 +30,7 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
   const { session, single } = joining;
   const inHeavyTurn = createLimiter(HEAVY_UNDER_WAY_MAX);
 
-  function sendMembers(members: readonly Member[], { canPart }: { readonly canPart: boolean }): Promise<OperationResult> {
+  function sendMembers(members: readonly Member[], { canPart, isOpen }: Readonly<Record<"canPart" | "isOpen", boolean>>) {
     const [only] = members;
     if (only !== undefined && members.length === 1 && only.hasLeft !== true) {
       only.isAlone = true;
@@ -40,7 +40,7 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     // A call that has not asked for it never shares an allowance with a module's operation. The draft is then refused, and they part.
     const isSafeOnlyApart = members.some(({ encoded, options }) => hasModules(encoded.slots) && !options.join);
     const withParts = canPart && hasModules(slots) && (single.chainHasParts() || isSafeOnlyApart);
-    const send = () => sendShared(single.send, members, { canPart, withParts });
+    const send = () => sendShared(single.send, members, { canPart, withParts, isOpen });
     // CL25: an order waits only in the queue that knows its age.
     return withParts && !hasOrder(slots) ? inHeavyTurn(send) : send();
   }
@@ -58,7 +58,9 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     return isAsked || (isDeclared && single.chainHasParts());
   }
 
-  const joiners = { open: createCallJoiner(sendMembers), sealed: createCallJoiner(sendMembers) };
+  const joinerOf = ({ isOpen }: { readonly isOpen: boolean }): Join =>
+    createCallJoiner((members: readonly Member[], { canPart }) => sendMembers(members, { canPart, isOpen }));
+  const joiners = { open: joinerOf({ isOpen: true }), sealed: joinerOf({ isOpen: false }) };
   return async (encoded, options) => {
     const declaredGas = encoded.parts.reduce((sum, { api, gas = GAS_DEFAULT }) => sum + (api === undefined ? 0 : gas), 0);
     const call = { slots: encoded.slots, spareSlots: options.spareSlots, declaredGas };

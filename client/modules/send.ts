@@ -157,11 +157,11 @@ function createSingleSender(session: Session) {
   return { send, sendAsIs, resume, chainHasParts: () => chainHasParts };
 }
 
-function findOptionsError(
-  { signer }: Session,
-  { expiresAfter = EXPIRES_AFTER, nonce, join = false, spareSlots = 0 }: TransactionOptions,
-): Failure | undefined {
+function findOptionsError({ signer }: Session, options: TransactionOptions): Failure | undefined {
+  const { expiresAfter = EXPIRES_AFTER, nonce, join = false, spareSlots = 0 } = options;
   if (signer === undefined) return fail("noAccount");
+  for (const name of ["sealed", "prove", "atomic", "urgent", "padded"] as const)
+    if (![true, false, undefined].includes(options[name])) return fail("badInput", `\`${name}\` must be true or false.`);
   if (!Number.isInteger(expiresAfter) || expiresAfter < 1 || expiresAfter > EXPIRES_AFTER_MAX)
     return fail("badInput", `\`expiresAfter\` must be a number of blocks from 1 to ${EXPIRES_AFTER_MAX}.`);
   if (nonce !== undefined && !(Number.isSafeInteger(nonce) && nonce >= 0))

@@ -33,17 +33,19 @@ export const ABORTED = { ...unanswered({ type: "aborted" }), type: "notSent" } a
 /** Ends a transaction whose calls all have their own result already. */
 const ALL_LEFT = new Error("every call has left its transaction");
 
-/** `withParts`: each call gets an allowance of its own (GW19). */
+/** `withParts`: each call gets an allowance of its own (GW19). `isOpen` comes from the joiner, so that no call can expose another. */
 export async function sendShared(
   send: SendSingle,
   all: readonly Member[],
-  { canPart, withParts }: Readonly<Record<"canPart" | "withParts", boolean>>,
+  { canPart, withParts, isOpen }: Readonly<Record<"canPart" | "withParts" | "isOpen", boolean>>,
 ): Promise<OperationResult> {
   const members = all.filter(isPresent).sort((left, right) => rankOf(left) - rankOf(right));
   if (members.length === 0) return ABORTED;
   const aborting = abortWithAll(members);
+  // Undefined encrypts if the chain can.
+  const sealed = isOpen ? false : members.some(({ options }) => options.sealed) || undefined;
   try {
-    return await send(arrange(members, { withParts }), { ...sharedOptionsOf(members), canPart, signal: aborting.signal });
+    return await send(arrange(members, { withParts }), { ...sharedOptionsOf(members), sealed, canPart, signal: aborting.signal });
   } finally {
     aborting.stop();
   }
@@ -72,8 +74,6 @@ function sharedOptionsOf(members: readonly Member[]): SendingOptions {
   const spare = given.flatMap(({ spareSlots }) => spareSlots ?? []);
   const withdrawn = new Set<number>();
   return {
-    // Calls with `sealed: false` share only with each other.
-    sealed: given.find(({ sealed }) => sealed !== undefined)?.sealed,
     prove: given.some(({ prove }) => prove !== false),
     spareSlots: spare.length === 0 ? undefined : spare.reduce((sum, count) => sum + count),
     onSigned: given.some(({ join, signal }) => join || signal) ? createSignedHandler(members, withdrawn) : undefined,
@@ -82,7 +82,7 @@ function sharedOptionsOf(members: readonly Member[]): SendingOptions {
       for (const member of members) member.whole = whole;
     },
     onReported(result) {
-      for (const member of members.filter(isPresent)) member.onReported(result);
+      for (const member of members.filter(isPresent)) void leaveOnError([member], () => member.onReported(result));
     },
   };
 }

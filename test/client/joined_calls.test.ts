@@ -9,6 +9,7 @@ import {
   createRpc,
   generateSeed,
   reserve,
+  transfer,
   verifyReservation,
 } from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
@@ -128,6 +129,24 @@ t.test("CL69: a call that is aborted before it is signed is not paid, and its ne
   setImmediate(() => setImmediate(() => stopping.abort()));
   t.match(await calls, [{ ok: true }, { type: "notSent" }, { ok: true }]);
   t.equal((await client.balance({ account: to })).units, 101n);
+});
+
+t.test("CL66: a switch that is no boolean is refused, and its neighbour stays encrypted", async (t) => {
+  const client = clientOf();
+  const send = (options) => client.send([transfer({ ...TO_BOB, asset: FEE_ASSET })], options).catch((error) => error);
+  const given = [{ sealed: 0 }, { sealed: null }, { sealed: "false" }, { prove: 0 }, { atomic: null }, { urgent: 1 }, { padded: "" }];
+  const [neighbour, ...refused] = await Promise.all([{}, ...given].map(send));
+  t.equal(neighbour.status.lane, "sealed");
+  for (const [at, error] of refused.entries()) t.match(error, { reason: "badInput", advice: Object.keys(given[at])[0] });
+});
+
+t.test("CL69: an `onReported` that throws fails no other call", async (t) => {
+  const client = clientOf();
+  const send = (options) => client.send([transfer({ ...TO_BOB, asset: FEE_ASSET })], options).catch((error) => error);
+  const onReported = () => {
+    throw new Error("mine");
+  };
+  t.match(await Promise.all([send({ onReported }), send({})]), [{ message: "mine" }, { proven: "result" }]);
 });
 
 t.test("CL68: before revision 5 payments share a transaction, and an application's operations do not", async (t) => {
