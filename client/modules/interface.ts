@@ -42,6 +42,9 @@ export interface OperationOptions extends WaitOptions, FeeOptions {
 export interface ResumeOptions extends WaitOptions {
   /** A call's slots in a transaction that it shares with others, as `onSigned` got them. The result is then that of these slots. */
   readonly part?: Part | undefined;
+  /** False says that a transaction without `part` is one call's own. Otherwise it is `resultLost` if only some of its slots have
+   *  succeeded, since the failure may be another call's. */
+  readonly join?: false | undefined;
 }
 
 export interface JoinOptions {

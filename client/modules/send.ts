@@ -52,7 +52,7 @@ const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const
 
 export function createTransactions(session: Session): Transactions {
   const single = createSingleSender(session);
-  const shares = createShares(single.resume);
+  const shares = createShares(single);
   const sendJoined = createJoinedCalls({ session, single, shares });
 
   /** GW12, GW18: each call decides by its own result whether it is sent again. */
@@ -154,7 +154,8 @@ function createSingleSender(session: Session) {
     return awaitResult(session, transaction, { ...how, ...options, send: sendAsIs });
   };
 
-  return { send, sendAsIs, resume, chainHasParts: () => chainHasParts };
+  const hasSent = (transaction: object): boolean => sentWith.get(transaction)?.parts !== undefined;
+  return { send, sendAsIs, resume, hasSent, chainHasParts: () => chainHasParts };
 }
 
 function findOptionsError({ signer }: Session, options: TransactionOptions): Failure | undefined {

@@ -225,7 +225,8 @@ const withoutUnusedMethods = {
       return code.replace(/^ {4}(forecast|submitBundle|bundle|builder): .*\n(( {6}.*\n)+ {4}\},\n)?/gm, "");
     if (id.endsWith("/client/modules/send.ts"))
       return code
-        .replace("createShares(single.resume)", "{ resume: single.resume, resultOf: (given, follow) => follow(given) }")
+        .replace("resume, hasSent,", "resume,")
+        .replace("createShares(single)", "{ resume: single.resume, resultOf: (given, follow) => follow(given) }")
         .replace(/createJoinedCalls\(\{.*\}\)/, "single.send");
     // A person's calls come after pauses, so only orders use what is remembered (CL65).
     if (id.endsWith("/client/sender.ts"))

@@ -117,6 +117,30 @@ t.test("CL69: after a lost response, each call's retry gives its own result, and
   t.match(retried, [{ ok: true }, { reason: "insufficientFunds" }, { ok: true }]);
   t.match(await clientOf().resume(structuredClone(errors[2].transaction)), { ok: true }, "also in another program");
   t.equal((await client.balance({ account: to })).units, 2n);
+
+  const { bytes } = errors[0].transaction;
+  const unknown = { type: "unfinished", reason: "resultLost", mayHappenUntil: retried[0].height, advice: /insufficientFunds.*`part`/ };
+  const lost = await clientOf()
+    .resume(bytes)
+    .catch((error) => error);
+  t.match(lost, unknown, "the bytes alone never give a neighbour's failure");
+  await t.rejects(lost.retry(), unknown);
+});
+
+t.test("CL69: a transaction that is known to be one call's own is resumed as failed", async (t) => {
+  const client = clientOf();
+  const signed = [];
+  const failure = { type: "executed", reason: "insufficientFunds" };
+  const payment = { to: newAccount().id, open: true, amount: 10n ** 30n, onSigned: (each) => signed.push(each) };
+  await t.rejects(client.pay(payment), failure);
+  await t.rejects(client.resume(signed[0]), failure, "by the client that sent it");
+  const stopped = await clientOf()
+    .resume(signed[0].bytes, { join: false, signal: AbortSignal.abort() })
+    .catch((error) => error);
+  t.equal(stopped.type, "unfinished");
+  await t.rejects(stopped.retry(), failure, "by `join: false`, also in a retry");
+  await t.rejects(client.pay(payment), failure);
+  await t.rejects(clientOf().resume(signed[1].bytes), failure, "or if nothing in it has succeeded");
 });
 
 t.test("CL69: a call that is aborted before it is signed is not paid, and its neighbours are", async (t) => {

@@ -147,7 +147,8 @@ export async function connectVenue(client: Client): Promise<Venue> {
       // After a restart, a new transaction must not take the nonce of this one.
       noteSigned(account, envelope.nonce);
       // The client names the codes of the markets from `codes`, which it has only for what it sent itself.
-      const named = { ...options, codes };
+      // A `part` is stored with all bytes that have one.
+      const named = { ...options, codes, join: false } as const;
       return client.resume(transaction, named);
     },
   };
