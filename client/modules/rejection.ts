@@ -1,6 +1,8 @@
 /** CL17: decides what has become of a transaction that a node has rejected. That node still has the bytes, so only a proof that another
  *  transaction has used the nonce makes it "never". */
 
+import { type BoundedMap, createBoundedMap } from "../../types/collections/bounded_map.ts";
+import type { TransactionHash } from "../../types/ids.ts";
 import { pause } from "../events.ts";
 import { envelopeOf, type FollowResult } from "../follow.ts";
 import type { FollowedOffers } from "../offers.ts";
@@ -24,13 +26,52 @@ const LOST: Settlement = { result: { type: "dropped", refusal: { code: "resultLo
 
 /** A caller repeats `retry()` until the expiry, and each call asks the signer. */
 const OPEN_PAUSE_MS = 1_000;
+const ATTEMPTS_MAX = 4_096;
+
+interface Settling {
+  readonly send: SendAsIs;
+  readonly signal: AbortSignal | undefined;
+}
+
+interface Attempt {
+  readonly settled: Promise<Settlement>;
+  readonly stopping: AbortController;
+  waitingCount: number;
+}
+
+/** By the hash of the rejected transaction: the attempts that are under way, and those that have proven "never". */
+const attemptsOf = new WeakMap<Session, BoundedMap<TransactionHash, Attempt>>();
+
+/** The calls of a joined transaction share one attempt, since only one empty transaction can take the nonce, and only its sender has
+ *  the proof. A caller's signal ends its own wait, and the last one ends the attempt. */
+export async function settleRejected(session: Session, followed: FollowedOffers, { send, signal }: Settling): Promise<Settlement> {
+  if (signal?.aborted === true) return {};
+  const attempts = attemptsOf.get(session) ?? createBoundedMap<TransactionHash, Attempt>(ATTEMPTS_MAX);
+  attemptsOf.set(session, attempts);
+  const { hash } = followed.transaction;
+  const stopping = new AbortController();
+  const attempt = attempts.get(hash) ?? { settled: settle(session, followed, { send, signal: stopping.signal }), stopping, waitingCount: 0 };
+  attempts.set(hash, attempt);
+  attempt.waitingCount += 1;
+  const aborted = Promise.withResolvers<Settlement>();
+  const abort = (): void => aborted.resolve({});
+  signal?.addEventListener("abort", abort, { once: true });
+  let settlement: Settlement = {};
+  try {
+    settlement = await Promise.race([attempt.settled, aborted.promise]);
+    return settlement;
+  } finally {
+    signal?.removeEventListener("abort", abort);
+    attempt.waitingCount -= 1;
+    if (attempt.waitingCount === 0 && settlement.isNever !== true) {
+      attempts.delete(hash);
+      attempt.stopping.abort();
+    }
+  }
+}
 
 /** All versions share their sender, nonce and expiry (FE17). An empty transaction competes for the nonce, and at most one of them runs. */
-export async function settleRejected(
-  session: Session,
-  { result, transaction, earlier }: FollowedOffers,
-  { send, signal }: { readonly send: SendAsIs; readonly signal: AbortSignal | undefined },
-): Promise<Settlement> {
+async function settle(session: Session, { result, transaction, earlier }: FollowedOffers, { send, signal }: Settling): Promise<Settlement> {
   const versions = [transaction, ...earlier];
   const never = { isNever: true, result: { ...result, mayHappenUntil: "never" } } as const;
   const terms = envelopeOf(transaction.bytes);

@@ -14,7 +14,7 @@ const honest = createNativeClient(PATIENT);
 const unitsOf = async (account: string) => (await honest.balance({ account })).units;
 
 /** Makes a payment whose bytes the node rejects, however often it gets them. Other transactions pass. */
-async function payRejected({ client = {}, payment = {}, hasHistory = true } = {}) {
+async function payRejected({ client = {}, payment = {}, hasHistory = true, count = 1 } = {}) {
   let kept: Buffer | undefined;
   const lying = async (address, init) => {
     if (!hasHistory && address.includes("/history")) return Response.json({ error: { code: "notServed" } }, { status: 404 });
@@ -25,8 +25,9 @@ async function payRejected({ client = {}, payment = {}, hasHistory = true } = {}
   };
   const to = accountFromSeed(generateSeed()).id;
   const payer = createNativeClient({ ...PATIENT, fetch: lying, ...client });
-  const error = await payer.pay({ to, open: true, amount: 1n, ...payment }).catch((thrown) => thrown);
-  return { error, to, payer };
+  const pay = () => payer.pay({ to, open: true, amount: 1n, ...payment }).catch((thrown) => thrown);
+  const errors = await Promise.all(Array.from({ length: count }, pay));
+  return { error: errors[0], errors, to, payer };
 }
 
 /** A wallet that signs only once. */
@@ -47,6 +48,17 @@ t.test('CL17: retry() says "never" once an empty transaction has the nonce, also
   const { error } = await payRejected({ hasHistory: false, payment: { sealed: false } });
   await t.rejects(error.retry(), { reason: "badSignature", mayHappenUntil: "never" });
   t.match(await node.rpc.submit(error.transaction.bytes), { ok: false, failure: { code: /^nonce/ } });
+});
+
+t.test('CL17: joined calls share one empty transaction, and each gets "never", also later', async (t) => {
+  let signatures = 0;
+  const account = { id: alice.id, sign: (message) => ++signatures && alice.sign(message) };
+  const { errors } = await payRejected({ hasHistory: false, client: { account }, count: 5 });
+  const retry = (error, options) => error.retry(options).catch(({ mayHappenUntil }) => mayHappenUntil);
+  const impatient = retry(errors[0], { signal: AbortSignal.timeout(30) });
+  t.same(await Promise.all(errors.slice(1, 4).map((error) => retry(error))), ["never", "never", "never"]);
+  await impatient;
+  t.same([await retry(errors[4]), await retry(errors[0]), signatures], ["never", "never", 2]);
 });
 
 t.test('CL17: retry() says "never" if a later payment has the nonce', async (t) => {
