@@ -11,7 +11,7 @@ import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { orderWorkRoute } from "../types/markets/order_work.ts";
 import { isLongKind, LONG_KINDS } from "../types/modules/long_operation.ts";
 import { SEALED_OPERATIONS_MAX } from "../types/sealing/envelope.ts";
-import { buildTransaction, OPERATION_FLAG_LINKED, type Operation } from "../types/transactions/transaction.ts";
+import { buildTransaction, OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
 import { gasOf } from "./fees.ts";
 import type { Answer } from "./http.ts";
 import { findOperationsError } from "./operations.ts";
@@ -27,7 +27,7 @@ export interface GasRequest {
 
 const { place, quote: quoteKind, cancel, cancelAll, cancelAfter } = MARKET_OPERATION_KINDS;
 /** They move no money between the ledger's accounts. */
-const STILL_KINDS: readonly number[] = [place, quoteKind, cancel, cancelAll, cancelAfter, LONG_KINDS.continuation];
+const STILL_KINDS: readonly number[] = [place, quoteKind, cancel, cancelAll, cancelAfter];
 const ORDER_WORK_MS = 10_000;
 
 /** Asks a node how much gas the operations need now. The node sees them, so do not ask about what you mean to seal. */
@@ -57,9 +57,13 @@ export const hasParts = (operations: readonly Operation[]): boolean => operation
 export const quotesParts = (quote: FeeQuote | undefined): boolean =>
   [quote?.weights, quote?.furtherWeights].some((weights) => weights?.some(({ kind }) => kind === PART_KIND));
 
-/** The operations that may move money between the ledger's accounts. */
-export const moverCountOf = (operations: readonly Operation[]): number =>
-  operations.filter(({ kind }) => !STILL_KINDS.includes(kind)).length;
+/** GW4: the most sides of recorded movements that count before the last operation begins, whose own are charged afterwards. A `post`
+ *  also returns a deposit to the payer. */
+export const sideCountOf = (operations: readonly Operation[]): number =>
+  operations
+    .filter(({ kind }) => kind !== LONG_KINDS.continuation)
+    .slice(0, -1)
+    .reduce((sum, { kind }) => sum + (STILL_KINDS.includes(kind) ? 0 : kind === OPERATION_KINDS.post ? 3 : 2), 0);
 
 export const isAllOrNone = (operations: readonly Operation[]): boolean =>
   operations.every(
@@ -68,8 +72,8 @@ export const isAllOrNone = (operations: readonly Operation[]): boolean =>
   );
 
 /** CL68: returns a function that gives the gas which a large margin account's orders need beyond their own in a busy block (X132). A node
- *  that does not answer gives 0. */
-export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId): (operations: readonly Operation[]) => Promise<number> {
+ *  that does not answer gives 0. The orders share their allowance with the movements beside them, each side of which takes `perMovement`. */
+export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId) {
   const known = new Map<number, { readonly untilMs: number; readonly work: Promise<number> }>();
   function workOf({ index: subaccount }: Operation): Promise<number> {
     const nowMs = performance.now();
@@ -79,9 +83,11 @@ export function createOrderGas(rpc: GasRequest["rpc"], account: AccountId): (ope
     known.set(subaccount, { untilMs: nowMs + ORDER_WORK_MS, work });
     return work;
   }
-  return async (operations) => {
+  return async (operations: readonly Operation[], perMovement = 0): Promise<number> => {
     const works = await Promise.all(operations.filter(({ kind }) => kind === place || kind === quoteKind).map(workOf));
-    return Math.max(0, gasForWork(works.reduce((sum, work) => sum + work, 0)) - works.length);
+    const plain = operations.filter(({ kind }) => !isLongKind(kind));
+    const work = works.reduce((sum, each) => sum + each, perMovement * sideCountOf(plain));
+    return works.length === 0 ? 0 : Math.max(0, gasForWork(work) - plain.length);
   };
 }
 
@@ -100,11 +106,10 @@ export async function withGas(
   const { quote, isSealed, isSentOnce, orderGas } = how;
   if (quote?.work === undefined || !canTakeGasSlot(operations, how)) return operations;
   const gas = gasOf(operations, quote);
-  // GW4: the last movement is charged afterwards.
-  const gasIfWatched = gasForWork(2 * quote.work.perMovement * (moverCountOf(operations) - 1));
+  const gasIfWatched = gasForWork(quote.work.perMovement * sideCountOf(operations));
   const canRepeat = isAllOrNone(operations) && !isSentOnce;
   let extra = 0;
-  if (isSealed || orderGas !== undefined) extra = Math.max(0, gasIfWatched - gas) + (orderGas ?? 0);
+  if (isSealed || orderGas !== undefined) extra = Math.max(gasIfWatched - gas, orderGas ?? 0);
   else if (gasIfWatched > gas || (!canRepeat && operations.some(({ kind }) => isLongKind(kind)))) {
     const estimate = await estimateGas(request);
     extra = estimate.ok ? extraGasOf(estimate.value) : Math.max(0, gasIfWatched - gas);

@@ -7,7 +7,7 @@ import { isLongKind, LONG_KINDS } from "../types/modules/long_operation.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
 import type { ExecutedStatus } from "./answers.ts";
 import { type FeeOptions, gasOf } from "./fees.ts";
-import { hasParts, isAllOrNone, moverCountOf, quotesParts } from "./gas.ts";
+import { hasParts, isAllOrNone, quotesParts, sideCountOf } from "./gas.ts";
 import { createJoiner, type Joinable } from "./joiner.ts";
 import { findOperationsError } from "./operations.ts";
 
@@ -71,7 +71,7 @@ export function canShare(call: Shareable, { isSealed, isAsked }: Readonly<Record
   const hasOnly = (kinds: readonly number[]): boolean => slots.every(({ kind }) => kinds.includes(kind));
   if (isSealed && isAsked) return hasOnly(SEALED_KINDS);
   // GW12: alone, these calls would get a gas slot or an estimate.
-  const gasIfWatched = gasForWork(2 * MOVEMENT_WORK * (moverCountOf(slots) + spareSlots - 1));
+  const gasIfWatched = gasForWork(MOVEMENT_WORK * (sideCountOf(slots) + 2 * spareSlots));
   if (gasIfWatched > Math.max(slots.length + spareSlots, declaredGas) || (hasModules(slots) && !isAllOrNone(slots))) return false;
   if (!hasOrder(slots)) return hasOnly(PAYING_KINDS);
   // An open cancel would no longer have priority (MK20).
