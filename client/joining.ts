@@ -1,7 +1,7 @@
 /** CL66, CL67: which calls of `createClient` and `createTrader` may share a transaction, and how much one holds. It signs nothing. */
 
 import type { FeeQuote } from "../types/fees/routes.ts";
-import { ENTRIES_CLASS_MAX, ENTRY_GAS, gasForWork, laneEntriesOf, MOVEMENT_WORK, PART_WEIGHT } from "../types/fees/work.ts";
+import { ENTRIES_CLASS_MAX, ENTRY_GAS, gasForWork, laneEntriesOf, MOVEMENT_WORK, PART_WEIGHT, RESERVED_CLASS_MAX, reservedWorkOf } from "../types/fees/work.ts";
 import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { isLongKind, LONG_KINDS } from "../types/modules/long_operation.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
@@ -97,6 +97,12 @@ export function sizeClassOf(
   if (hasParts(slots) && !chainHasParts) return undefined;
   if (!isSealed || quote === undefined) return bySlots;
   const gas = gasOf(slots, quote);
+  // Alone, each payment and order would have its work reserved, and so could not fail in public as `blockFull`.
+  if (chainHasParts && !hasModules(slots)) {
+    for (let sizeClass = bySlots; sizeClass <= Math.max(bySlots, RESERVED_CLASS_MAX); sizeClass++)
+      if (gas <= gasForWork(reservedWorkOf(sizeClass))) return sizeClass;
+    return undefined;
+  }
   if (gas > (chainHasParts ? JOINED_GAS_MAX : ENTRY_GAS)) return undefined;
   return Math.max(bySlots, Math.ceil(Math.log2(gas / ENTRY_GAS)));
 }

@@ -15,7 +15,7 @@ import { assert } from "../types/assert.ts";
 import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import { BLOCK_GAS_MAX, fixedPrices } from "../types/fees/prices.ts";
-import { BLOCK_EXPIRIES_MAX, BLOCK_WORK_MAX, ENTRY_GAS, EXPIRY_WORK, laneEntriesOf } from "../types/fees/work.ts";
+import { BLOCK_EXPIRIES_MAX, BLOCK_WORK_MAX, ENTRY_GAS, EXPIRY_WORK, laneEntriesOf, reservedWorkOf, SEALED_WORK_RESERVED } from "../types/fees/work.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/root_limits.ts";
@@ -138,7 +138,7 @@ export class BlockExecutor {
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
     const tail = work.isOn ? tailOf(block, executor.meter.weights) : undefined;
     const tailWork = Math.max(0, (tail?.work ?? 0) - listedWork);
-    work.beginLane({ sealedCount: block.opened.length, tailWork });
+    work.beginLane({ sealedWork: this.#sealedWorkOf(block), tailWork });
     const lane = this.#executeLane(block, used);
     work.beginBundle();
     const beforeBundle = work.spent;
@@ -233,6 +233,12 @@ export class BlockExecutor {
     }
   }
 
+  /** GW10, GW20: the work that is reserved for the sealed lane. */
+  #sealedWorkOf({ transactions, opened }: ExecutableBlock): number {
+    if (!this.#state.changes.joinedCalls) return SEALED_WORK_RESERVED * opened.length;
+    return transactions.slice(0, opened.length).reduce((sum, { sealed }) => sum + reservedWorkOf(sealed?.sizeClass ?? 0), 0);
+  }
+
   /** L14, L15: the whole sealed lane is charged before any content runs, so no content changes who can pay. */
   #executeLane({ transactions, opened }: ExecutableBlock, used: Float64Array): readonly Outcome[] {
     assert(opened.length <= transactions.length, "L14: nothing was opened that is not in the block");
@@ -245,17 +251,20 @@ export class BlockExecutor {
     const { work } = this.runtime.frame;
     const gasMax = work.isOn ? Math.floor(BLOCK_GAS_MAX / lane.length) : Number.POSITIVE_INFINITY;
     const charged = lane.map((transaction) => executor.charge(transaction));
-    return lane.map((transaction, index) => {
+    const { joinedCalls } = this.#state.changes;
+    const run = (transaction: ParsedTransaction, index: number): Outcome => {
       const code = charged[index] as TransactionCodeName;
       if (code !== "ok") return NOT_RUN[code];
       this.#advance(index);
       const before = work.spent;
       // GW20: the entries that a ciphertext took keep their gas, however long the lane is.
-      const ownGas = this.#state.changes.joinedCalls ? ENTRY_GAS * laneEntriesOf(transaction.sealed?.sizeClass ?? 0) : 0;
+      const ownGas = joinedCalls ? ENTRY_GAS * laneEntriesOf(transaction.sealed?.sizeClass ?? 0) : 0;
       const outcome = executor.executeOpened(transaction, opened[index] as OpenResult, Math.max(gasMax, ownGas));
       used[index] = work.spent - before;
       return outcome;
-    });
+    };
+    if (!joinedCalls) return lane.map(run);
+    return lane.map((each, index) => work.withReserved(reservedWorkOf(each.sealed?.sizeClass ?? 0), () => run(each, index)));
   }
 
   /** Executes what follows the lane, and returns the outcomes of both. SP7: an open transaction that is not an object does not become one. */

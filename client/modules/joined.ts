@@ -60,14 +60,16 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
 
   const joinerOf = ({ isOpen }: { readonly isOpen: boolean }): Join =>
     createCallJoiner((members: readonly Member[], { canPart }) => sendMembers(members, { canPart, isOpen }));
-  const joiners = { open: joinerOf({ isOpen: true }), sealed: joinerOf({ isOpen: false }) };
+  const joiners = { open: joinerOf({ isOpen: true }), reserved: joinerOf({ isOpen: false }), heavy: joinerOf({ isOpen: false }) };
   return async (encoded, options) => {
     const declaredGas = encoded.parts.reduce((sum, { api, gas = GAS_DEFAULT }) => sum + (api === undefined ? 0 : gas), 0);
     const call = { slots: encoded.slots, spareSlots: options.spareSlots, declaredGas };
     const othersReady = callOf(options)?.ready();
     if (!mayJoin(call, encoded, options)) return single.send(encoded, options);
     if (othersReady !== undefined) await othersReady;
-    const join = options.sealed === false ? joiners.open : joiners.sealed;
+    // CL68: beside modules' operations, which a group may have too, a payment or an order would lose its reserved work.
+    const isHeavy = hasModules(encoded.slots) || (options.join || undefined)?.group !== undefined;
+    const join = options.sealed === false ? joiners.open : isHeavy ? joiners.heavy : joiners.reserved;
     return takePart(joining, join, { encoded, options, size: joinedSizeOf(call) });
   };
 }

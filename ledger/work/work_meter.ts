@@ -86,15 +86,24 @@ export class WorkMeter {
     this.#keptEach = 0;
   }
 
-  /** GW10: `tailWork` is the sum of the open transactions' allowances. */
-  beginLane({ sealedCount, tailWork }: Readonly<Record<"sealedCount" | "tailWork", number>>): void {
+  /** GW10: `sealedWork` is what the sealed lane has reserved, and `tailWork` the sum of the open transactions' allowances. */
+  beginLane({ sealedWork, tailWork }: Readonly<Record<"sealedWork" | "tailWork", number>>): void {
     // GW13: the hooks that run after `beginTransactions`, such as timers, leave less too.
     const taken = Math.max(0, this.#blockStart - this.budget.forTransactions(this.#fixed));
     this.#blockStart -= taken;
     this.#blockLeft -= taken;
     const forTail = Math.max(0, Math.floor(this.#blockLeft / 2), Math.min(tailWork, this.#blockStart - LANE_WORK_MIN));
-    this.#kept = forTail + SEALED_WORK_RESERVED * sealedCount;
+    this.#kept = forTail + sealedWork;
     this.#keptEach = SEALED_WORK_RESERVED;
+  }
+
+  /** GW20: runs a sealed transaction for which this much is reserved. What it leaves is free for later ones. */
+  withReserved<R>(work: number, run: () => R): R {
+    const kept = this.#kept - work;
+    this.#keptEach = work;
+    const result = run();
+    this.#kept = kept;
+    return result;
   }
 
   beginBundle(): void {

@@ -93,6 +93,13 @@ t.test("CL68: an application's operations share a ciphertext, and one that runs 
   t.match(await burner.counts.prove({ id: 1 }), { value: { count: 10 } });
 });
 
+t.test("CL68: encrypted payments share no ciphertext with an application's operations", async (t) => {
+  const client = clientOf();
+  await client.pay(TO_BOB);
+  const receipts = await times(6, (at) => (at % 2 === 0 ? client.pay(TO_BOB) : client.burner.burn({ id: 4, work: 0 })));
+  t.equal(hashCountOf(receipts), 2);
+});
+
 t.test("CL68, GW12: of open calls, only the one that ran out of work is sent again", async (t) => {
   const { burner } = clientOf();
   const results = await times(3, (at) => burner.burn({ id: 3, work: at === 1 ? 5_000 : 0 }, { sealed: false, prove: at === 0 }));

@@ -114,7 +114,9 @@ t.test("CL66: what could fail its neighbours, or lose something among them, is n
 t.test("CL68: joined calls get the size class of their gas, and part where the chain would not run them safely", async (t) => {
   const [earlier, latest] = [{ weights: [] }, { weights: [PART_WEIGHT] }];
   const classOf = (slots, quote, isSealed = true) => sizeClassOf(slots, quote, { isSealed, canPart: true });
-  const classesAt = (quote) => [256, 257, 1_025, 2_048, 2_049].map((gas) => classOf([gasSlot(gas)], quote));
+  const classesAt = (quote) => [256, 257, 1_025, 2_048, 2_049].map((gas) => classOf([LONG, gasSlot(gas - 1)], quote));
+  const ofPayments = [3, 4, 56, 57, 504, 505].map((gas) => classOf([PAY, gasSlot(gas - 1)], latest));
+  t.strictSame(ofPayments, [0, 1, 1, 2, 4, undefined], "GW20: the class that reserves their work");
   t.strictSame(classesAt(latest), [0, 1, 3, 3, undefined]);
   t.strictSame(classesAt(earlier), [0, undefined, undefined, undefined, undefined]);
   t.strictSame(

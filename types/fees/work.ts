@@ -82,6 +82,13 @@ export const ENTRIES_CLASS_MAX = 3;
 /** GW20: how many of the sealed lane's entries a ciphertext of this size class takes. */
 export const laneEntriesOf = (sizeClass: number): number => 2 ** Math.min(sizeClass, ENTRIES_CLASS_MAX);
 
+/** GW20: the class of 63 slots. Larger ones have no more reserved. */
+export const RESERVED_CLASS_MAX = 4;
+
+/** GW20: the work that is reserved for a ciphertext of this size class. A full lane has at most LANE_WORK_MIN. */
+export const reservedWorkOf = (sizeClass: number): number =>
+  sizeClass === 0 ? SEALED_WORK_RESERVED : 256 * 2 ** Math.min(sizeClass, RESERVED_CLASS_MAX);
+
 /** GW2: the least gas whose allowance covers this work. */
 export const gasForWork = (work: number): number => Math.max(0, Math.ceil((work - WORK_BASE) / WORK_PER_GAS));
 
