@@ -25,13 +25,14 @@ import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
 import { NodeProgress } from "./node_progress.ts";
 
 const BLOCK = ["type", "height", "hash", "timeMs", "transactionCount"] as const;
-const streamed = select(chainEvent, [...BLOCK, "index", "sender?", "code", "codeName?", "operationCodes", "header", "certificate"]);
+const streamed = select(chainEvent, [...BLOCK, "index", "sender?", "code", "codeName?", "isPaid?", "operationCodes", "header", "certificate"]);
 type Streamed<Type> = Extract<Infer<typeof streamed>, { type: Type }>;
 
 export type ChainEvent =
   /** The last event of its height. */
   | Streamed<"block">
-  /** `index` is the position in its block, and `code` 0 is success. */
+  /** `index` is the position in its block. `code` is 0 if all operations have succeeded, also those for other accounts. `isPaid` says
+   *  whether a transfer to the stream's `account` has. */
   | (Streamed<"receipt"> & { readonly codeName: string })
   /** An encoded header and its commit or fast certificate, for `verify` of a light client. */
   | Streamed<"finality">

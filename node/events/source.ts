@@ -8,7 +8,7 @@ import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import type { EventPosition, FastChoice } from "../../types/rpc/values.ts";
 import { type Certificate, certificateCodec } from "../../types/votes/vote.ts";
-import { accountsOf } from "../history/contents.ts";
+import { accountsOf, payeesOf } from "../history/contents.ts";
 import { declarationsOf } from "../modules/declarations.ts";
 import { type HostedModule, type TopicEvent, triggersOf, untilLoad } from "../modules/interface.ts";
 import type { TriggerEvent } from "../orders/interface.ts";
@@ -133,6 +133,16 @@ function finalityOf(core: NodeCore, { blockHash, block, finality }: StoredBlock)
   };
 }
 
+/** Adds `isPaid` to a receipt, since its code does not tell a payee whose operation has failed. Payees share the two versions. */
+function viewsOf(receipt: ChainEvent): (isPaid: boolean | undefined) => ChainEvent {
+  const views: ChainEvent[] = [];
+  return (isPaid) => {
+    if (isPaid === undefined) return receipt;
+    views[Number(isPaid)] ??= { ...receipt, json: `${receipt.json.slice(0, -1)},"isPaid":${isPaid}}` };
+    return views[Number(isPaid)] as ChainEvent;
+  };
+}
+
 type ExecutedBlock = StoredBlock & { readonly operation: NonNullable<StoredBlock["operation"]> };
 
 function eventsOf(core: NodeCore, modules: readonly HostedModule[], stored: ExecutedBlock): HeightEvents {
@@ -165,9 +175,13 @@ function eventsOf(core: NodeCore, modules: readonly HostedModule[], stored: Exec
     byAccount() {
       if (byAccount !== undefined) return byAccount;
       byAccount = new Map();
-      for (const [index, receipt] of receipts.entries()) {
+      for (const [index, { operationCodes }] of [...operation.receipts, ...operation.bundleReceipts].entries()) {
         const content = contents?.(index);
-        for (const account of content === undefined ? [] : accountsOf(content, declarationsOf(core.declared))) {
+        if (content === undefined) continue;
+        const payees = payeesOf(content, operationCodes);
+        const shownTo = viewsOf(receipts[index] as ChainEvent);
+        for (const account of accountsOf(content, declarationsOf(core.declared))) {
+          const receipt = shownTo(payees.get(account));
           const known = byAccount.get(account);
           if (known === undefined) byAccount.set(account, [receipt]);
           else known.push(receipt);

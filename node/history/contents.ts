@@ -21,7 +21,8 @@ import { isLongKind } from "../../types/modules/long_operation.ts";
 import { labelOf, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import type { DecryptionResult, KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
 import { shownOperations } from "../../types/transactions/operation_json.ts";
-import { OPERATION_BYTES, type Operation, operationFromSsz, operationType } from "../../types/transactions/transaction.ts";
+import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
+import { OPERATION_BYTES, OPERATION_KINDS, type Operation, operationFromSsz, operationType } from "../../types/transactions/transaction.ts";
 
 export interface ExecutedBlock {
   readonly block: Pick<Block, "header" | "transactions" | "bid">;
@@ -133,6 +134,17 @@ export function readAccounts(content: TransactionContent, apis: readonly ModuleA
   for (const { fields, accounts: named } of hasLong && operations ? shownOperations(slotsOf(operations), apis) : []) {
     if (fields.slots !== undefined) for (const account of named) if (account !== NO_ACCOUNT) sink.add(account);
   }
+}
+
+/** For each payee of a transfer, whether one of its transfers has succeeded. `codes` has one for each slot, or none if nothing ran. */
+export function payeesOf({ operations }: TransactionContent, codes: readonly number[]): ReadonlyMap<AccountId, boolean> {
+  const payees = new Map<AccountId, boolean>();
+  for (let at = 0; operations !== undefined && at < operations.length; at += OPERATION_BYTES) {
+    if (operations[at] !== OPERATION_KINDS.transfer) continue;
+    const payee = accountAt(operations, at + ACCOUNT_AT);
+    payees.set(payee, payees.get(payee) === true || codes[at / OPERATION_BYTES] === OPERATION_CODES.ok);
+  }
+  return payees;
 }
 
 function isAccountAt(bytes: Uint8Array, offset: number): boolean {

@@ -47,12 +47,39 @@ for (const sealed of [true, false])
     t.equal(hashCountOf([first, failed.receipt, equal]), 1);
     const receipts = await times(70, () => client.pay({ to, amount: 1n, sealed }));
     t.same([hashCountOf(receipts), (await client.balance({ account: to })).units], [2, 81n]);
-
-    const light = createLightClient({ rpc: createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }), chainId });
-    const { codes } = (await light.receipt(equal.hash)).value;
-    const transferCodeOf = ({ part }) => codes.operationCodes[part.first + part.count - 1];
-    t.same([transferCodeOf(equal) === 0, transferCodeOf(failed.receipt) === 0], [true, false], "a third party proves one by its part");
   });
+
+t.test("CL69: a third party proves an open payment by its hash and part, and no content of an encrypted one", async (t) => {
+  const client = clientOf();
+  const light = createLightClient({ rpc: createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }), chainId });
+  const to = newAccount().id;
+  const amounts = [10n ** 30n, 7n];
+  const receipts = await times(2, (at) => client.pay({ to, amount: amounts[at], open: true, sealed: false }).catch(({ receipt }) => receipt));
+  for (const [index, { hash, part }] of receipts.entries()) {
+    const [{ value: content }, { value: proven }] = [await light.content(hash), await light.receipt(hash)];
+    const at = part.first + part.count - 1;
+    t.match([content.sender, content.operations[at]], [client.account, transfer({ to, asset: FEE_ASSET, amount: amounts[index] })]);
+    t.equal(proven.codes.operationCodes[at] === 0, index === 1);
+  }
+  const { hash, results } = await client.pay({ to, amount: 1n, open: true });
+  t.same([results, (await light.content(hash)).value], [["accountExists", "ok"], undefined]);
+});
+
+t.test("CL69: a payee is shown its own result, in its events and its history", async (t) => {
+  const client = clientOf();
+  const nobody = newAccount().id;
+  const [paid] = await Promise.all([client.pay(TO_BOB), client.pay({ to: nobody, amount: 1n }).catch((error) => error)]);
+  async function eventOf(account) {
+    for await (const event of client.watch({ account, types: ["receipt"], from: paid.height })) if (event.hash === paid.hash) return event;
+  }
+  const events = await Promise.all([bob.id, nobody, client.account].map(eventOf));
+  t.strictSame(
+    events.map(({ codeName, isPaid }) => [codeName, isPaid]),
+    [true, false, undefined].map((isPaid) => ["operationsFailed", isPaid]),
+  );
+  const { transactions } = await client.read((rpc) => rpc.history({ account: bob.id }));
+  t.match(transactions[0], { hash: paid.hash, operations: { length: 1, 0: { code: 0, amount: 1n } } });
+});
 
 t.test("CL66: `join: false`, `joinOrders: false`, `onSigned` and a fixed fee give a call its own transaction", async (t) => {
   const cases = [
