@@ -25,7 +25,17 @@ import { httpUrlOf, type Target, targetOf } from "./node_address.ts";
 import { NodeProgress } from "./node_progress.ts";
 
 const BLOCK = ["type", "height", "hash", "timeMs", "transactionCount"] as const;
-const streamed = select(chainEvent, [...BLOCK, "index", "sender?", "code", "codeName?", "isPaid?", "operationCodes", "header", "certificate"]);
+const streamed = select(chainEvent, [
+  ...BLOCK,
+  "index",
+  "sender?",
+  "code",
+  "codeName?",
+  "isPaid?",
+  "operationCodes",
+  "header",
+  "certificate",
+]);
 type Streamed<Type> = Extract<Infer<typeof streamed>, { type: Type }>;
 
 export type ChainEvent =

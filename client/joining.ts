@@ -1,7 +1,16 @@
 /** CL66, CL67: which calls of `createClient` and `createTrader` may share a transaction, and how much one holds. It signs nothing. */
 
 import type { FeeQuote } from "../types/fees/routes.ts";
-import { ENTRIES_CLASS_MAX, ENTRY_GAS, gasForWork, laneEntriesOf, MOVEMENT_WORK, PART_WEIGHT, RESERVED_CLASS_MAX, reservedWorkOf } from "../types/fees/work.ts";
+import {
+  ENTRIES_CLASS_MAX,
+  ENTRY_GAS,
+  gasForWork,
+  laneEntriesOf,
+  MOVEMENT_WORK,
+  PART_WEIGHT,
+  RESERVED_CLASS_MAX,
+  reservedWorkOf,
+} from "../types/fees/work.ts";
 import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { isLongKind, LONG_KINDS } from "../types/modules/long_operation.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";

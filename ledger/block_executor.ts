@@ -15,7 +15,15 @@ import { assert } from "../types/assert.ts";
 import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import { BLOCK_GAS_MAX, fixedPrices } from "../types/fees/prices.ts";
-import { BLOCK_EXPIRIES_MAX, BLOCK_WORK_MAX, ENTRY_GAS, EXPIRY_WORK, laneEntriesOf, reservedWorkOf, SEALED_WORK_RESERVED } from "../types/fees/work.ts";
+import {
+  BLOCK_EXPIRIES_MAX,
+  BLOCK_WORK_MAX,
+  ENTRY_GAS,
+  EXPIRY_WORK,
+  laneEntriesOf,
+  reservedWorkOf,
+  SEALED_WORK_RESERVED,
+} from "../types/fees/work.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/root_limits.ts";

@@ -50,7 +50,11 @@ export async function settleRejected(session: Session, followed: FollowedOffers,
   attemptsOf.set(session, attempts);
   const { hash } = followed.transaction;
   const stopping = new AbortController();
-  const attempt = attempts.get(hash) ?? { settled: settle(session, followed, { send, signal: stopping.signal }), stopping, waitingCount: 0 };
+  const attempt = attempts.get(hash) ?? {
+    settled: settle(session, followed, { send, signal: stopping.signal }),
+    stopping,
+    waitingCount: 0,
+  };
   attempts.set(hash, attempt);
   attempt.waitingCount += 1;
   const aborted = Promise.withResolvers<Settlement>();

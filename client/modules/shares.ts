@@ -67,7 +67,15 @@ export function createShares({ resume: resumeWhole, hasSent }: { readonly resume
     if (result.ok || !result.status.operationCodes.includes(OPERATION_CODES.ok)) return withProve({ ...result }, { transaction, resume });
     // Bytes do not show whether calls were joined, and a caller that takes a neighbour's failure for its own pays again.
     const advice = `Its operations ended as ${result.results.join(", ")}, and may be those of several calls. ${NAME_THE_PART}`;
-    return { ok: false, type: "unfinished", reason: "resultLost", advice, transaction, mayHappenUntil: result.height, ...exposureOf(transaction) };
+    return {
+      ok: false,
+      type: "unfinished",
+      reason: "resultLost",
+      advice,
+      transaction,
+      mayHappenUntil: result.height,
+      ...exposureOf(transaction),
+    };
   };
 
   return { transactionOf, ownResult, resultOf, resume };

@@ -17,7 +17,8 @@ const unitsOf = async (account: string) => (await honest.balance({ account })).u
 async function payRejected({ client = {}, payment = {}, hasHistory = true, count = 1 } = {}) {
   let kept: Buffer | undefined;
   const lying = async (address, init) => {
-    if (!hasHistory && address.includes("/history")) return Response.json({ error: { code: "notServed" } }, { status: 404 });
+    if (address.endsWith("/batch") || (!hasHistory && address.includes("/history")))
+      return Response.json({ error: { code: "notServed" } }, { status: 404 });
     if (!address.endsWith("/v1/transactions")) return fetch(address, init);
     kept ??= Buffer.from(init.body);
     if (!kept.equals(init.body)) return fetch(address, init);

@@ -54,7 +54,9 @@ t.test("CL69: a third party proves an open payment by its hash and part, and no 
   const light = createLightClient({ rpc: createRpc({ baseUrl: node.rpcUrl, deadlineMs: 60_000 }), chainId });
   const to = newAccount().id;
   const amounts = [10n ** 30n, 7n];
-  const receipts = await times(2, (at) => client.pay({ to, amount: amounts[at], open: true, sealed: false }).catch(({ receipt }) => receipt));
+  const receipts = await times(2, (at) =>
+    client.pay({ to, amount: amounts[at], open: true, sealed: false }).catch(({ receipt }) => receipt),
+  );
   for (const [index, { hash, part }] of receipts.entries()) {
     const [{ value: content }, { value: proven }] = [await light.content(hash), await light.receipt(hash)];
     const at = part.first + part.count - 1;
@@ -78,7 +80,7 @@ t.test("CL69: a payee is shown its own result, in its events and its history", a
     [true, false, undefined].map((isPaid) => ["operationsFailed", isPaid]),
   );
   const { transactions } = await client.read((rpc) => rpc.history({ account: bob.id }));
-  t.match(transactions[0], { hash: paid.hash, operations: { length: 1, 0: { code: 0, amount: 1n } } });
+  t.match(transactions[0], { hash: paid.hash, operations: { length: 1, 0: { codeName: "ok", amount: 1n } } });
 });
 
 t.test("CL66: `join: false`, `joinOrders: false`, `onSigned` and a fixed fee give a call its own transaction", async (t) => {

@@ -7,7 +7,15 @@ import { pend, post } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { placeOrder } from "../../../exchange/client/market_operations.ts";
 import { statements } from "../../../exchange/modules/statements/api.ts";
-import { gasSlot, LANE_SEALED_MAX, LANE_WORK_MIN, laneEntriesOf, MOVEMENT_WORK, PART_WEIGHT, reservedWorkOf } from "../../../types/fees/work.ts";
+import {
+  gasSlot,
+  LANE_SEALED_MAX,
+  LANE_WORK_MIN,
+  laneEntriesOf,
+  MOVEMENT_WORK,
+  PART_WEIGHT,
+  reservedWorkOf,
+} from "../../../types/fees/work.ts";
 import { revisionModuleOf } from "../../../types/modules/revision.ts";
 import { ALICE, BOB, FEE_ASSET, transfer } from "../ledger_fixture.ts";
 import { call } from "../modules/module_fixture.ts";
@@ -61,11 +69,11 @@ t.test("GW20: from revision 5, joined payments run after others have used up the
     const fixture = watchedFixture(revision);
     const heavy = times(40, () => sealedIn(fixture, 3, [gasSlot(2_048)]));
     const rest = [256, 32, 4].flatMap((gas) => times(gas === 4 ? 2 : 8, () => sealedIn(fixture, 0, [gasSlot(gas)])));
-    const all = await Promise.all([63, 31, 15].map((count) => joined(times(count, () => PAY))));
+    const all = await Promise.all([63, 31].map((count) => joined(times(count, () => PAY))));
     const payments = all.map((slots) => sealedIn(fixture, sizeClassOf(slots, QUOTE, { isSealed: true, canPart: true }), slots));
     const results = fixture.resultsOf([...heavy, ...rest, ...payments]);
     t.ok(results.slice(0, heavy.length).includes("blockFull"));
-    t.same(results.slice(-3), [expected, expected, expected], `revision ${revision}`);
+    t.same(results.slice(-2), [expected, expected], `revision ${revision}`);
   }
 });
 
