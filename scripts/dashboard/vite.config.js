@@ -211,7 +211,8 @@ const withoutProxyBypass = {
   transform: (code, id) => (id.endsWith("/client/loopback.ts") ? code.replaceAll("directTo(url)", "undefined") : undefined),
 };
 
-/** A bundler keeps every method of a client. The dashboard's clients neither call these nor join calls. */
+/** A bundler keeps every method of a client. The dashboard's clients neither call these nor join calls, and their options are
+ *  checked by the compiler. */
 const withoutUnusedMethods = {
   name: "without-unused-methods",
   enforce: "pre",
@@ -225,6 +226,7 @@ const withoutUnusedMethods = {
       return code.replace(/^ {4}(forecast|submitBundle|bundle|builder): .*\n(( {6}.*\n)+ {4}\},\n)?/gm, "");
     if (id.endsWith("/client/modules/send.ts"))
       return code
+        .replace(/^ {2}(for \(const name of \["sealed"|if \(join !== false).*\n.*\n/gm, "")
         .replace("resume, hasSent,", "resume,")
         .replace("createShares(single)", "{ resume: single.resume, resultOf: (given, follow) => follow(given) }")
         .replace(/createJoinedCalls\(\{.*\}\)/, "single.send");
