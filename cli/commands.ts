@@ -29,6 +29,11 @@ export const COMMANDS: readonly ListedCommand[] = [
       load: loadNetwork,
     },
     {
+      name: "consortium",
+      summary: "found a closed network of organisations, and admit or remove them",
+      load: async () => ({ table: (await import("./consortium/commands.ts")).CONSORTIUM_COMMANDS }),
+    },
+    {
       name: "upgrade",
       summary: "activate or replace modules on a running chain",
       load: loadUpgrade,

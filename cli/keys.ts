@@ -22,7 +22,7 @@ export function addKeys(parent: Command): void {
     });
 }
 
-function writeSeed(path: string, seed: Uint8Array): void {
+export function writeSeed(path: string, seed: Uint8Array): void {
   try {
     writeFileSync(path, `${toHex(seed)}\n`, { mode: 0o600, flag: "wx" });
   } catch (error) {

@@ -98,7 +98,7 @@ export function addUpgrade(program: Command, ending: Ending, planVenue: PlanVenu
     .command("submit")
     .description("submit a plan with the signatures of a quorum, and wait until the chain has accepted it")
     .argument("<files...>", "the signature files, and optionally the plan file that they must match")
-    .option("--seed-file <file>", "any account, which pays the fee (otherwise SEALSTONE_SEED)")
+    .option("--seed-file <file>", "any account that may send (otherwise SEALSTONE_SEED)")
     .addOption(fromOption())
     .option("--force", "submit a plan that the present state would drop, because the state will change before its height")
     .option(...APPLICATION)

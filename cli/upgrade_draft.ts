@@ -9,13 +9,14 @@ import { defaultParametersOf, type PlanTerms, planTermsOf } from "../node/config
 import { readableFieldsOf } from "../node/config/plan_values.ts";
 import { withNewDefaults } from "../node/config/template_modules.ts";
 import { baseVersionOf } from "../types/modules/base_version.ts";
-import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration.ts";
+import { declaredVersionsOf, type ModuleApi, type Values } from "../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../types/modules/revision.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../types/modules/upgrade_plan.ts";
 import { meantHint } from "../types/near.ts";
 import { hasEarlierDefaults } from "../types/revisions.ts";
 import type { ModulesResponse } from "../types/rpc/module_routes.ts";
 import type { FieldKind } from "../types/schema/fields.ts";
+import { runsConsortium, withCode } from "./upgrade_code.ts";
 
 export interface DraftRequest {
   readonly names: readonly string[];
@@ -40,7 +41,7 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
   for (const name of names) choose(name);
   let terms: PlanTerms | undefined;
   const entries = [];
-  for (const { api, planDraft, planPresent, planDefaults } of chosen.values()) {
+  for (const { api, isApplication, planDraft, planPresent, planDefaults } of chosen.values()) {
     const [active, latest] = [versionOf(api.name), (declaredVersionsOf(api).at(-1) as ModuleApi).version];
     const isRevision = REVISION_MODULES.includes(api);
     if (isRevision && active === latest) throw usageFailure(`the chain has revision ${latest} already, the latest of this release`);
@@ -51,7 +52,11 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
     const skipping = modules.findLast((each) => active > 0 && each.api.name === api.name && each.api.follows === active)?.api;
     const version = isRevision || api.legacy !== undefined ? next : (skipping?.version ?? plannedVersionOf(api, active));
     const present = active === version && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
-    const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
+    // MK91: the next version of an application keeps the values of the parameters that it still has.
+    const earlier = Object(isApplication === true && list.modules.find(({ name }) => name === api.name)?.parameters) as Values;
+    const empty = Object.fromEntries(
+      Object.keys(api.parameters.fields).map((field) => [field, Object.hasOwn(earlier, field) ? earlier[field] : null]),
+    );
     const kept = present && (planPresent?.(present.parameters as Readonly<Record<string, unknown>>) ?? present.parameters);
     const draft = (await planDraft?.(choice)) ?? kept ?? (isRevision ? revisionParametersOf(list) : empty);
     const hasGaps = planDefaults !== undefined && Object.values(draft as object).includes(null);
@@ -61,7 +66,13 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
     entries.push(active === 0 && !hasEarlierDefaults(versionOf("revision")) ? withNewDefaults(entry, modules) : entry);
   }
   const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
-  return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
+  return {
+    chainId: list.chainId,
+    name,
+    sequence: list.nextSequence,
+    height,
+    modules: runsConsortium(list) ? withCode(entries, modules) : entries,
+  };
 }
 
 /** UP17: the version that a plan for other purposes names. `active` is 0 for a module that the plan activates. */

@@ -74,6 +74,8 @@ function findRepeatError(entry: Entry, { modules, lastPlan }: Listed): string | 
   const isSame = (each: { readonly id: number; readonly name: string | null; readonly version: number }): boolean =>
     each.version === version && ("id" in entry ? each.id === entry.id : each.name === entry.name);
   const active = modules.find(isSame);
+  // MK91: such a plan sets the parameters.
+  if (active !== undefined && Object.keys(Object(active.parameters)).length > 0) return undefined;
   if (active !== undefined)
     return `the chain runs version ${version} of ${active.name} already; a plan needs the file of the next version, with --application`;
   const dropped = lastPlan?.isApplied === false ? lastPlan.modules.find(isSame) : undefined;

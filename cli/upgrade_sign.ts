@@ -10,6 +10,7 @@ import { nameOf } from "../command/sdk/node_option.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../crypto/hashes.ts";
+import { isConsortium } from "../crypto/planned_consortium.ts";
 import { type NodeConfig, PASSPHRASE_ENV, readConfig } from "../node/config/config.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
 import { readKeyFile } from "../node/config/key_store.ts";
@@ -20,6 +21,7 @@ import { toHex } from "../types/bytes.ts";
 import { planSigningBytes } from "../types/modules/upgrade_plan.ts";
 import { fetchModules } from "./module.ts";
 import { checkPlan, fetchPlanNames, findObstacle, type PlanCheck } from "./upgrade_check.ts";
+import { requireOwnCode, runsConsortium } from "./upgrade_code.ts";
 import {
   describeFile,
   namesIn,
@@ -71,6 +73,8 @@ export async function signPlan(
     throw usageFailure(`${path} is a plan for chain ${file.chainId}, and ${nameOf(chain.node)} runs chain ${chain.chainId}`);
   if (chain !== undefined) requireTrueNames(file, chain.names);
   requireSafeReplacements(file.plan.modules, modules, chain?.list);
+  const isOfConsortium = genesis === undefined ? chain !== undefined && runsConsortium(chain.list) : isConsortium(genesis);
+  requireOwnCode(file.plan, { modules, isConsortium: isOfConsortium });
   const check =
     chain === undefined ? NO_NODE : await orWithout(options.node, checkPlan({ plan: file.plan, signatures: [] }, chain), NO_NODE);
   const obstacle = findObstacle(check);
@@ -113,7 +117,7 @@ function orWithout<T, U>(given: string | undefined, asking: Promise<T>, otherwis
   });
 }
 
-function rpcUrlOf({ rpc: { host, port } }: NodeConfig): string | undefined {
+export function rpcUrlOf({ rpc: { host, port } }: NodeConfig): string | undefined {
   const own = { "0.0.0.0": "127.0.0.1", "::": "::1" }[host] ?? host;
   return port === 0 ? undefined : `http://${isIPv6(own) ? `[${own}]` : own}:${port}`;
 }

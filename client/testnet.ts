@@ -33,9 +33,10 @@ export function testnetAccount(index: number): Account {
   return account;
 }
 
-/** TN22: only a chain whose genesis funds a public account is a testnet on which that account may be used. */
-export const isFundedBy = (genesis: Pick<Genesis, "balances">, account: Pick<Account, "id">): boolean =>
-  genesis.balances.some((balance) => balance.account === account.id);
+/** TN22: only a chain whose genesis funds a public account is a testnet on which that account may be used. So is a consortium whose
+ *  first validator has the key of the first one (OG8). */
+export const isFundedBy = (genesis: Pick<Genesis, "balances"> & Partial<Genesis>, account: Pick<Account, "id">): boolean =>
+  genesis.balances.some((balance) => balance.account === account.id) || genesis.validators?.[0]?.ed25519PublicKey === testnetAccount(0).id;
 
 export interface FaucetRequest {
   /** 64 hex digits. */

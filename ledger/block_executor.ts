@@ -85,6 +85,7 @@ export class BlockExecutor {
     dispatch.start(state.modules);
     this.dispatch = dispatch;
     runtime.changedValidators = () => dispatch.queries.candidates?.().validators;
+    runtime.environment.membership.settled = () => dispatch.queries.candidates?.().settled;
     const meter = new FeeMeter({ state, runtime, dispatch }, fixedPrices(parameters));
     runtime.meter = meter;
     const terms = { state, parameters, dispatch, runtime, meter };

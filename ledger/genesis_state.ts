@@ -1,8 +1,10 @@
 /** Builds the state at height 0 from genesis: assets, the accounts that the kernel and the modules need, then balances as transfers from their issuers (L1). */
 
+import { isConsortium } from "../crypto/planned_consortium.ts";
 import { assert } from "../types/assert.ts";
 import type { ChainParameters, Genesis } from "../types/genesis.ts";
 import type { AccountId } from "../types/ids.ts";
+import { hasNoMoney } from "../types/modules/consortium.ts";
 import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../types/transactions/transaction.ts";
 import { AMOUNT_WORDS, writeAmount } from "./bank/amounts.ts";
 import type { LedgerState } from "./ledger_state.ts";
@@ -27,6 +29,7 @@ export const GENESIS_HINTS = {
     "the account in which bonds of builders or deposits lie belongs to nobody; name another issuer, account or validator key",
   supplyOverflow: "the balances of one asset add up to 2^128 or more; lower them",
   depositTooHigh: 'lower "parameters.accountDeposit" and "parameters.assetDeposit" below 2^64',
+  noConsortium: 'the module consortium needs "members" and a chain without money; `sealstone consortium found` writes such a genesis',
   moduleMissing: "it activates a module that this program was started without; add the module to the list",
 } as const;
 
@@ -40,6 +43,7 @@ const ZERO_ID = "0".repeat(64);
 export function findGenesisError(genesis: Genesis, modules: Modules): string | undefined {
   const reservedError = reservedErrorIn(genesis, modules);
   if (genesis.application !== "ledger") return "wrongApplication";
+  if (isConsortium(genesis) && (genesis.members === undefined || !hasNoMoney(genesis))) return "noConsortium";
   const issuers = new Map<number, string>();
   for (const { asset, decimals, issuer } of genesis.assets) {
     if (issuers.has(asset)) return "duplicateAsset";

@@ -3,6 +3,7 @@
 
 import type { ListedEntry } from "../node/modules/entry.ts";
 import { builders } from "./builders/api.ts";
+import { consortium } from "./consortium/api.ts";
 import type { ModuleEntry } from "./entry.ts";
 import * as exchange from "./exchange.ts";
 import { fastFinality } from "./fast_finality/api.ts";
@@ -98,6 +99,12 @@ export const LISTED_MODULES: readonly ListedEntry<ModuleEntry>[] = [
     sim: () => import("./rekey/sim/index.ts"),
     commands: () => import("./rekey/commands/index.ts"),
     section: () => import("../exchange/venue_file/modules/rekey_section.ts"),
+  },
+  {
+    api: consortium,
+    state: () => import("./consortium/state/index.ts"),
+    sim: () => import("./consortium/sim/index.ts"),
+    testnet: () => import("./consortium/sim/testnet/index.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
   ...REVISION_MODULES.slice(0, -1).map((api) => ({

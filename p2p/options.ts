@@ -25,6 +25,8 @@ export interface ClosedOptions {
   readonly ownNodes: readonly string[];
   /** Whether to admit the validator with this Ed25519 public key (hex), which has a number. Called on every tick. Default: yes. */
   readonly isValidatorKey?: ((key: string) => boolean) | undefined;
+  /** OG9: whether to admit a further peer, by its id or by the key that it has proven. Called on every tick. Default: no. */
+  readonly isMember?: ((peer: { readonly id: string; readonly key: string | undefined }) => boolean) | undefined;
 }
 
 export const nameByNumber = (validator: ValidatorIndex): string => `validator ${validator}`;

@@ -35,6 +35,8 @@ export interface EmbeddedOptions {
   readonly port?: number | undefined;
   /** The number of validators, 1 to 64. Defaults to 4. */
   readonly validators?: number | undefined;
+  /** With `module: "consortium"`: further nodes, which `command("admit 4")` makes members. Defaults to 0. */
+  readonly candidates?: number | undefined;
   /** The number of chains, 1 to 8, each with its own validators and all other options. Defaults to 1. */
   readonly clusters?: number | undefined;
   /** Closes the validators, and gives each a full node. `status().guests` has their RPC URLs. */
@@ -100,7 +102,8 @@ export interface TestnetCluster {
   readonly chainId: ChainId;
   /** With custody: anvil, the contract, the token and funded wallets. */
   readonly custody: CustodyAccess | undefined;
-  /** The same 64 accounts on every testnet. The first one operates the markets, if there are any. */
+  /** The same 64 accounts on every testnet. The first one operates the markets, if there are any. In a consortium,
+   *  account i is that of member i. */
   readonly accounts: readonly TestnetAccount[];
   /** Funds an account, and opens it if needed. Resolves when the transfer is executed. */
   faucet(request: FaucetRequest): Promise<FaucetReceipt>;

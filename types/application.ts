@@ -148,6 +148,8 @@ export interface CandidateTable {
   readonly validators: ValidatorSet | undefined;
   /** Ascending by id. */
   readonly all: readonly Member[];
+  /** MK90: `all` as the transactions of the last block left it. Only the ledger's own table has it. */
+  readonly settled?: readonly Member[];
   /** E22: oldest first. */
   readonly convictions: readonly SlashRecord[];
   /** The digest of the last `EpochUpdate`; undefined before the first. */

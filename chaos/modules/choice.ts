@@ -4,13 +4,16 @@ import { resolve } from "node:path";
 import { CommandFailure } from "../../command/failure.ts";
 import { checkBuilderFile } from "../../node/builder/file_thread.ts";
 import { loadApplication, withApplication } from "../../node/modules/application_file.ts";
+import { consortium } from "../../types/modules/consortium.ts";
 import { meantHint } from "../../types/near.ts";
 import { loadModules, type ModuleSim, type SimulatedModule, type SimulatorModuleEntry } from "../module_sim.ts";
 import { withBuilderFile } from "../scenario/builder_files.ts";
 import type { Scenario } from "../scenario/manifest.ts";
+import { isConsortiumRun } from "../workload/genesis.ts";
 import { loadMonitored } from "./application/chaos_file.ts";
 import { withUpgrades } from "./application/replaced.ts";
 import type { ModuleOptions } from "./choice_options.ts";
+import { withMembers } from "./consortium_run.ts";
 import { choicesOf, declaredOf, needsLegacy } from "./declared.ts";
 import { wrapHostFunctions } from "./host_reads.ts";
 import { WATCHDOG } from "./watchdog.ts";
@@ -86,7 +89,8 @@ export function seedWithChosen(scenario: Scenario, choice: LoadedChoice): Scenar
 /** The scenario with the chosen modules, and those that they need, active from genesis. An application with `previous` begins at
  *  that version (DM14). A module that the scenario names stays as it has it. */
 export function withChosen(given: Scenario, { modules, chosen, builderFile }: LoadedChoice): Scenario {
-  const scenario = withBuilderFile(given, builderFile && resolve(builderFile));
+  const built = withBuilderFile(given, builderFile && resolve(builderFile));
+  const scenario = chosen.includes(consortium.name) || isConsortiumRun(built) ? withMembers(built) : built;
   const withNeeds = (name: string): readonly string[] => {
     const needs = declaredOf(modules).findLast(({ state }) => state.api.name === name)?.state.api.needs ?? [];
     return [...needs.flatMap((api) => (api.legacy === undefined ? withNeeds(api.name) : [])), name];

@@ -11,6 +11,8 @@ export interface Counterexample {
   readonly version?: number;
   /** Of the chain. Left out: 0. */
   readonly revision?: number;
+  /** Of the application, as JSON. Left out: those that the search would give it. */
+  readonly parameters?: Readonly<Record<string, unknown>>;
   /** They are funded at genesis, and so is every sender. */
   readonly accounts: readonly string[];
   /** From height 1 on. */
@@ -70,6 +72,8 @@ export function describeCounterexample({ blocks }: Counterexample, api: ModuleAp
 export function findCounterexampleError(counterexample: Counterexample, api: ModuleApi): string | undefined {
   if (operationsOf(counterexample).length > COUNTEREXAMPLE_LIMITS.operations)
     return `counterexample: it may have ${COUNTEREXAMPLE_LIMITS.operations} operations at most`;
+  const wrong = counterexample.parameters && api.parameters.schema.explain(counterexample.parameters);
+  if (wrong !== undefined) return `counterexample.parameters: ${wrong}`;
   const reserved = fundedIn(counterexample).find((id) => id === ISSUER || id.startsWith(RESERVED_PREFIX));
   if (reserved !== undefined) return `counterexample: the account ${reserved} is reserved; choose another`;
   for (const [block, { operations }] of counterexample.blocks.entries()) {

@@ -12,6 +12,9 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, ModulesPlan, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Ed25519Keys } from "../workload/genesis.ts";
+import { declaredActorsOf } from "./actors.ts";
+import { runParametersOf } from "./application/parameters.ts";
+import { findConsortiumError } from "./consortium_run.ts";
 import { findCounterexampleError } from "./counterexample.ts";
 import { createValueSampler } from "./random_values.ts";
 
@@ -133,12 +136,12 @@ export function findChoiceError(scenario: Scenario, modules: readonly DeclaredHo
     if (error !== undefined) return `modules: the parameters of ${what}: ${error}`;
   }
   const counterexample = scenario.modules?.counterexample;
-  if (counterexample === undefined) return undefined;
+  if (counterexample === undefined) return findConsortiumError(scenario);
   const application = findChosen(modules, counterexample);
   if (application?.handlers === undefined)
     return `modules.counterexample: there is no such version of an application "${counterexample.name}"; name its file with --application`;
   const error = findCounterexampleError(counterexample, application.state.api);
-  return error && `modules.${error}`;
+  return error === undefined ? findConsortiumError(scenario) : `modules.${error}`;
 }
 
 /** The entries of a step's plan. The first step with a module that needs a legacy one also upgrades that, if it is old. */
@@ -170,7 +173,14 @@ export function plannedModulesOf(
       now: () => ({ height: 0, timeMs: 0 }),
     };
     const given = choice.parameters && (api.parameters.schema.read(choice.parameters) as Values);
-    const own = (ed25519 && chosen?.parametersOf?.({ scenario, ed25519 })) ?? chosen?.parameters;
+    const senders =
+      chosen?.handlers &&
+      ed25519 &&
+      declaredActorsOf({ scenario, ed25519 })
+        .slice(1)
+        .map(({ account }) => account);
+    const ofRun = given === undefined && chosen && senders ? runParametersOf(chosen, senders) : undefined;
+    const own = ofRun ?? (ed25519 && chosen?.parametersOf?.({ scenario, ed25519 })) ?? chosen?.parameters;
     // The revision's parameters default to the chain's own figures.
     if (REVISION_MODULES.includes(api)) return plannedModuleOf(api, given);
     return plannedModuleOf(api, given ?? own ?? createValueSampler(source)(api.parameters));

@@ -27,8 +27,9 @@ import { ModelAudit } from "./model_audit.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
 import { ModelDeposits } from "./model_deposits.ts";
 import { actingCountOf, allowanceAt, inertResultOf, modelGasOf, runsWithoutWork } from "./model_gas.ts";
+import { ModelMembers } from "./model_members.ts";
 import { ModelModule, type ModuleHost } from "./model_module.ts";
-import { acceptPlan, hashUpgrades, type ModelUpgrades } from "./model_plans.ts";
+import { acceptPlan, hashUpgrades, type ModelUpgrades, significantOf } from "./model_plans.ts";
 import { HEAD, readRun, slotBytes, splitRuns } from "./model_runs.ts";
 import { wordsOfBytes } from "./model_table_access.ts";
 import { OperationLog } from "./operation_log.ts";
@@ -76,6 +77,7 @@ export class KernelModel {
   readonly log: OperationLog;
   readonly transfers: PredictedTransfers;
   readonly deposits: ModelDeposits;
+  readonly members = new ModelMembers(() => this.#active);
   readonly #options: KernelModelOptions;
   readonly #known: readonly DeclaredModule[];
   readonly #calls: ModelCalls;
@@ -112,7 +114,8 @@ export class KernelModel {
     const { chainId, verifyEd25519, idOf } = options;
     const active = (): ModelModule | undefined => this.#active.find(({ planned }) => changesOf(revisionOfEntry(planned)).rowDeposits);
     this.deposits = new ModelDeposits({ ...ledger, active, idOf, onTransfer });
-    this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer, chainId, verifyEd25519, deposits: this.deposits };
+    const { deposits, members } = this;
+    this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer, chainId, verifyEd25519, deposits, members };
   }
 
   /** DB1: ask after each block, since a finding names the operations up to the block in which it is first asked for. */
@@ -342,7 +345,7 @@ export class KernelModel {
       // FF15, RV4: a repeated entry keeps its height.
       const same = isFastFinality(planned) || revisionOfEntry(planned) === previous?.api.version ? previous : undefined;
       const state = this.determinism.stateOf(known);
-      if (known.handlers !== undefined) this.log.follow(state.api);
+      if (known.handlers !== undefined) this.log.follow(state.api, parameters);
       next.push(new ModelModule(this.#host, { state, planned, parameters, height: same?.height ?? height, previous }));
     }
     for (const { api } of next) if (api.legacy === undefined) this.#options.ledger.run?.tally?.expect(api);
@@ -394,6 +397,3 @@ const PLAN = "(plan submitted)";
 
 const nameOfCode = (code: number, local: Readonly<Record<string, number>>): string =>
   Object.entries({ ...MODULE_CODES, ...local }).find(([, each]) => each === code)?.[0] ?? describeCode(code);
-
-/** MK72: the parameters without the zero bytes at their end. */
-const significantOf = ({ parameters }: PlannedModule): string => parameters.slice(0, parameters.findLastIndex(Boolean) + 1).join();

@@ -17,6 +17,7 @@ import type { ModelContext, Transfer } from "../workload/module_model.ts";
 import { BANK_CODE_NAMES, createModelBank } from "./model_bank.ts";
 import type { Call, ModelCalls } from "./model_calls.ts";
 import type { ModelDeposits, ModelRow } from "./model_deposits.ts";
+import type { ModelMembers } from "./model_members.ts";
 import { modelPageTableOf } from "./model_page_table.ts";
 import { ModelTable } from "./model_table.ts";
 import { accessTable, bytesOfWords, encodeChecked, type RowHooks, wordsOfBytes } from "./model_table_access.ts";
@@ -26,6 +27,7 @@ export interface ModuleHost {
   readonly ledger: ModelContext;
   readonly calls: ModelCalls;
   readonly deposits: ModelDeposits;
+  readonly members: ModelMembers;
   readonly block: BlockInfo;
   readonly onTransfer: (transfer: Transfer) => void;
   readonly chainId: string;
@@ -150,6 +152,8 @@ export class ModelModule {
       emit: byEvent((layout) => (event: Values) => this.#emit(layout, encodeChecked(layout, event, `event ${layout.name}`))),
       emitWords: byEvent((layout) => (words: Uint32Array, at: number) => this.#emit(layout, bytesOfWords(words, at, layout.words))),
       parameters: this.#activation.parameters,
+      members: this.#host.members.contextFor(work.charge),
+      ...(this.#activation.state.opensAccounts && { accounts: { open: (id: string) => this.#open(id) } }),
       codes: Object.setPrototypeOf({ ...this.codes }, null),
       block,
       chainId,
@@ -170,6 +174,14 @@ export class ModelModule {
       undo: { saveAction: (target, action, slot) => ledger.onUndo(() => target.undo(action, slot)) } satisfies ModuleContext["undo"],
     };
     this.handlers = this.#activation.state.create?.(context as unknown as ModuleContext) ?? {};
+  }
+
+  /** OG5. No run fills the table of accounts. */
+  #open(id: string): boolean {
+    const { storage, genesis } = this.#host.ledger;
+    const asset = genesis.parameters.feeAsset;
+    if (storage.account(id, asset) === undefined) storage.open({ id, asset });
+    return true;
   }
 
   access(changes: Changes): Named<TableReader> {

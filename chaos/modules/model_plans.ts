@@ -4,7 +4,7 @@ import { ByteListType, ContainerType, UintNumberType } from "@chainsafe/ssz";
 import { sha256 } from "../../crypto/hashes.ts";
 import type { VerifyEd25519 } from "../../types/backends.ts";
 import { asciiBytes, concatBytes, fromHex } from "../../types/bytes.ts";
-import { LEGACY_ID_MAX } from "../../types/modules/limits.ts";
+import { LEGACY_ID_MAX, MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import { type PlannedModule, signedPlanCodec, type UpgradePlan, upgradePlanCodec } from "../../types/modules/upgrade_plan.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
@@ -26,7 +26,7 @@ export interface PlanContext {
   /** Of the block's epoch. */
   readonly validators: readonly Validator[];
   readonly verify: VerifyEd25519;
-  /** UP19: whether a module without parameters may skip versions. */
+  /** UP19: whether an application may skip versions. */
   readonly maySkip: boolean;
 }
 
@@ -56,7 +56,7 @@ export function acceptPlan(payload: Uint8Array, context: PlanContext): UpgradePl
 
 const mayFollow = (now: PlannedModule, next: PlannedModule, { maySkip }: PlanContext): boolean =>
   next.version === now.version + 1 ||
-  (maySkip && next.id > LEGACY_ID_MAX && next.version > now.version && next.parameters.length === 0) ||
+  (maySkip && next.id > LEGACY_ID_MAX && next.version > now.version && (next.id === MODULE_ID_MAX || next.parameters.length === 0)) ||
   (next.version === now.version && next.declaration === now.declaration);
 
 const planBytes = new ByteListType(2 ** 16);
@@ -73,3 +73,6 @@ export function hashUpgrades({ sequence, pending, last, isApplied }: ModelUpgrad
   const encoded = recordType.serialize({ sequence, pending: encode(pending), last: encode(last), isApplied: isApplied ? 1 : 0 });
   return sha256(concatBytes([Uint8Array.of(1), encoded]));
 }
+
+/** MK72: the parameters without the zero bytes at their end. */
+export const significantOf = ({ parameters }: PlannedModule): string => parameters.slice(0, parameters.findLastIndex(Boolean) + 1).join();

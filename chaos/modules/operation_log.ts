@@ -32,6 +32,7 @@ export class OperationLog {
   /** Undefined once the chain has outgrown the limits of a counterexample. */
   #blocks: Block[] | undefined = [];
   #current: Block | undefined;
+  #parameters: Pick<Counterexample, "parameters"> = {};
   #count = 0;
   #inputBytes = 0;
 
@@ -45,8 +46,9 @@ export class OperationLog {
   }
 
   /** Call when a version of the application becomes active. The operations of an earlier one are forgotten. */
-  follow(api: ModuleApi): void {
+  follow(api: ModuleApi, parameters: Values): void {
     this.#api = api;
+    this.#parameters = api.parameters.bytes === 0 ? {} : { parameters: api.parameters.schema.write(parameters) as Values };
     for (const { entries } of this.#blocks ?? []) entries.length = 0;
   }
 
@@ -83,8 +85,9 @@ export class OperationLog {
         .filter(({ isUndone }) => !isUndone)
         .map(({ sender, layout, input }) => ({ sender, operation: layout.name, input: layout.schema.write(input) as Values })),
     }));
-    const named = new Set(JSON.stringify(blocks).match(/\b[0-9a-f]{64}\b/g));
+    const named = new Set(JSON.stringify([this.#parameters, blocks]).match(/\b[0-9a-f]{64}\b/g));
     const accounts = [...new Set(this.#ledger.genesis.balances.map(({ account }) => account))].filter((account) => named.has(account));
-    return { name: this.#api.name, version: this.#api.version, revision: revisionOf(this.#ledger.genesis), accounts, blocks };
+    const { name, version } = this.#api;
+    return { name, version, revision: revisionOf(this.#ledger.genesis), ...this.#parameters, accounts, blocks };
   }
 }

@@ -16,6 +16,8 @@ import { LATE } from "./clients.ts";
 export interface PlanWorkload {
   /** What genesis and the plans that have reached their heights name, the newest choice for each module. */
   active(): readonly ModuleChoice[];
+  /** Whether the account is the key of a validator of the newest epoch. */
+  isValidator(actor: Actor): boolean;
   observe(event: TraceEvent): void;
   outstanding(): readonly string[];
 }
@@ -83,6 +85,7 @@ export function startPlanWorkload(context: WorkloadContext, sender: PlanSender):
   begin(0);
   return {
     active: () => [...active.values()],
+    isValidator: signer.isValidator,
     observe(event) {
       signer.observe(event);
       if (awaitedHeight === undefined || simulatedClient.finalHeight < awaitedHeight) return;
@@ -112,6 +115,7 @@ function createSigner({ scenario, ed25519, workload }: WorkloadContext, stranger
   }
 
   return {
+    isValidator: (actor: Actor): boolean => validators.some(({ account }) => account === actor.account),
     observe(event: TraceEvent): void {
       for (const { nextSet } of event.type === "saved" ? (event.durable.boundaries ?? []) : []) {
         if (nextSet.epoch <= epoch) continue;

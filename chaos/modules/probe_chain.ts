@@ -17,6 +17,7 @@ import { DEFAULT_PROTOCOL } from "../scenario/defaults.ts";
 import type { Stream } from "../trace/streams.ts";
 import { chainParametersOf, FEE_ASSET, FUNDS, SECOND_ASSET } from "../workload/genesis.ts";
 import { LedgerModel } from "../workload/ledger_model.ts";
+import { runParametersOf } from "./application/parameters.ts";
 import { type Counterexample, fundedIn, ISSUER } from "./counterexample.ts";
 import type { DeclaredModule } from "./declared.ts";
 import { createValueSampler } from "./random_values.ts";
@@ -54,18 +55,20 @@ export interface ChainOptions {
   readonly revision: number;
   /** The version that `upgrade` activates. */
   readonly next?: DeclaredModule;
+  /** Left out: those of `runParametersOf`, for the probe's senders. */
+  readonly parameters?: Values | undefined;
 }
 
 /** Its methods throw Hang or Stall (DM13). `execute` does so only within a slice of the watchdog. */
 export class ProbeChain {
   readonly model: LedgerModel;
-  readonly #next: ModuleApi | undefined;
+  readonly #next: DeclaredModule | undefined;
   readonly #nonces = new Map<string, number>();
   #api: ModuleApi;
 
   constructor(application: DeclaredModule, options: ChainOptions) {
     this.#api = application.state.api;
-    this.#next = options.next?.state.api;
+    this.#next = options.next;
     this.model = WATCHDOG.watch(() => createModel(application, options));
   }
 
@@ -98,14 +101,15 @@ export class ProbeChain {
   upgrade(): boolean {
     const [{ model }, next] = [this, this.#next];
     assert(next !== undefined, "the chain knows the next version");
-    const plan = { name: "probe", sequence: 1, height: model.height + 2, modules: [plannedModuleOf(next)] };
+    const { api } = next.state;
+    const plan = { name: "probe", sequence: 1, height: model.height + 2, modules: [plannedModuleOf(api, runParametersOf(next, SENDERS))] };
     const slots = planOperations({ plan, signatures: [{ publicKey: VALIDATOR.ed25519PublicKey, signature: new Uint8Array(64) }] });
     WATCHDOG.watch(() => {
       this.#executeSlots(model.timeMs + 1, [{ sender: SENDERS[0] as AccountId, slots }]);
       this.#executeSlots(model.timeMs + 1, []);
     });
-    if (model.kernel.log.api?.version !== next.version) return false;
-    this.#api = next;
+    if (model.kernel.log.api?.version !== api.version) return false;
+    this.#api = api;
     return true;
   }
 
@@ -144,12 +148,13 @@ export function runDrawnChain(application: DeclaredModule, stream: Stream, revis
 
 /** The counterexample must have passed `findCounterexampleError`. */
 export function runListedChain(application: DeclaredModule, counterexample: Counterexample): LedgerModel {
-  return new ProbeChain(application, { accounts: fundedIn(counterexample), revision: counterexample.revision ?? 0 }).runListed(
-    counterexample,
-  );
+  const { revision = 0, parameters: given } = counterexample;
+  const parameters = given && (application.state.api.parameters.schema.read(given) as Values);
+  return new ProbeChain(application, { accounts: fundedIn(counterexample), revision, parameters }).runListed(counterexample);
 }
 
-function createModel(application: DeclaredModule, { accounts, revision, next }: ChainOptions): LedgerModel {
+function createModel(application: DeclaredModule, options: ChainOptions): LedgerModel {
+  const { accounts, revision, next, parameters = runParametersOf(application, SENDERS) } = options;
   const assets = [FEE_ASSET, SECOND_ASSET];
   const genesis = {
     name: "probe",
@@ -160,9 +165,11 @@ function createModel(application: DeclaredModule, { accounts, revision, next }: 
     validators: next === undefined ? [] : [VALIDATOR],
     assets: assets.map((asset) => ({ asset, decimals: 0, issuer: ISSUER })),
     balances: assets.flatMap((asset) => accounts.map((account) => ({ account, asset, amount: FUNDS }))),
-    plan: { name: "probe", sequence: 0, height: 0, modules: [plannedModuleOf(application.state.api)] },
+    plan: { name: "probe", sequence: 0, height: 0, modules: [plannedModuleOf(application.state.api, parameters)] },
   } as unknown as Genesis;
   const modules = [...REVISIONS, application, ...(next === undefined ? [] : [next])];
   const verifyEd25519 = (): boolean => true;
-  return new LedgerModel({ genesis: withRevision(genesis, revision), chainId: CHAIN_ID, limits: LEDGER_LIMITS, modules, verifyEd25519 });
+  // MK90: every sender is a member, as in a consortium.
+  const chain = { genesis: withRevision(genesis, revision), chainId: CHAIN_ID, founders: accounts };
+  return new LedgerModel({ ...chain, limits: LEDGER_LIMITS, modules, verifyEd25519 });
 }

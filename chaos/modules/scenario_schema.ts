@@ -45,6 +45,7 @@ const block = strict({
 const counterexample = strict({
   ...named,
   revision: integer(0, LATEST_REVISION).exactOptional().describe("Of the chain on which they run. Left out: 0."),
+  parameters: z.record(z.string(), z.json()).exactOptional().describe("Of the application."),
   accounts: listOf(account, { what: "accounts", max: COUNTEREXAMPLE_LIMITS.operations })
     .default([])
     .describe("They are funded at genesis, and so is every sender."),

@@ -4,15 +4,17 @@
 import type { WorkloadOperation } from "../../ledger/modules/chaos_definition.ts";
 import { PRICE_MULTIPLE_MAX } from "../../types/fees/prices.ts";
 import { gasSlot, PART_SLOT } from "../../types/fees/work.ts";
+import { consortium } from "../../types/modules/consortium.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
-import type { Actor, Ed25519Keys, ModuleGenesis } from "../workload/genesis.ts";
+import { type Actor, type Ed25519Keys, isConsortiumRun, type ModuleGenesis } from "../workload/genesis.ts";
 import type { ModuleWorkload, WorkloadContext } from "../workload/module_workload.ts";
 import { transferTo } from "../workload/sending.ts";
+import { declaredActorsOf } from "./actors.ts";
 import { ApplicationClients } from "./application/clients.ts";
-import { actorsFrom, Clients } from "./clients.ts";
+import { Clients } from "./clients.ts";
 import { applicationsAmong, choicesOf, type DeclaredHooks, findChosen, plannedModulesOf, plannedStepOf } from "./declared.ts";
 import { type PlanWorkload, startPlanWorkload } from "./plan_workload.ts";
 import { createOperationDrawer } from "./random_operations.ts";
@@ -20,7 +22,6 @@ import { longOperationOf, slotsOf } from "./slots.ts";
 
 type Keys = { readonly scenario: Scenario; readonly ed25519: Ed25519Keys };
 
-const SENDERS = 4;
 const FIRST_CLIENT = 2_000;
 /** Transactions without an outcome, beyond which the senders wait. */
 const OPEN_MAX = 256;
@@ -36,7 +37,7 @@ export function declaredGenesis(keys: Keys, modules: readonly DeclaredHooks[]): 
   const { modules: plan } = keys.scenario;
   if (plan === undefined) return undefined;
   const first = { name: "genesis", sequence: 0, height: 0, modules: plannedModulesOf(plan.genesis, keys, modules) };
-  return { spenders: actorsOf(keys), sections: plan.genesis.length === 0 ? {} : { plan: first } };
+  return { spenders: declaredActorsOf(keys), sections: plan.genesis.length === 0 ? {} : { plan: first } };
 }
 
 export function startDeclaredWorkload(context: WorkloadContext, modules: readonly DeclaredHooks[]): ModuleWorkload | undefined {
@@ -44,7 +45,7 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
   const { modules: plan } = scenario;
   if (plan === undefined) return undefined;
   const { simulatedClient } = workload;
-  const [operator, ...senders] = actorsOf(context) as [Actor, ...Actor[]];
+  const [operator, ...senders] = declaredActorsOf(context) as [Actor, ...Actor[]];
   const applications = applicationsAmong(modules);
   // The spam of `fees` soon lifts prices above the floors, and validators would refuse an application's operations from then on (DM11).
   const offer = applications.length === 0 ? {} : { congestionFactor: PRICE_MULTIPLE_MAX };
@@ -58,7 +59,7 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
   const ofApplication = new ApplicationClients(context, { accounts, stream, timeMs: () => timeMs });
   const plannedOf = (step: UpgradeStep) => plannedStepOf(step, context, modules);
   const offerOf = applications.length === 0 ? undefined : (slots: readonly Operation[]) => clients.feeOf(slots);
-  const plans = startPlanWorkload(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS, offerOf });
+  const plans = startPlanWorkload(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + senders.length, offerOf });
   const named = apisOf(choicesOf(plan), modules);
   const gasStream = createStream(context.scenario.seed, "gas slots");
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
@@ -69,6 +70,8 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
     const application = applications.find((each) => each.api === api);
     const next = application && ofApplication.next(application);
     const actor = senders.find(({ account }) => account === next?.sender) ?? stream.pick(senders);
+    // OG8: a candidate would use up the nonces that its application needs.
+    if (isConsortiumRun(scenario) && !plans.isValidator(actor)) return;
     // A workload's operation is sent as it is: neither linked nor malformed.
     const slots = next?.isDrawn === false ? slotsOf(api, next.operation, next.input) : drawSlots(api, actor, next);
     if (!clients.canSeal || slots.length > SEALED_SLOTS_MAX || !stream.chance(SEALED_CHANCE)) clients.send(actor, slots, atUs);
@@ -127,7 +130,7 @@ export function createBundleDrawer(keys: Keys, modules: readonly DeclaredHooks[]
   const named = apisOf(choicesOf(keys.scenario.modules), modules);
   if (named.length === 0) return undefined;
   const stream = createStream(keys.scenario.seed, "declared bundles");
-  const accounts = actorsOf(keys).map(({ account }) => account);
+  const accounts = declaredActorsOf(keys).map(({ account }) => account);
   const drawer = createOperationDrawer({ stream, accounts, now: () => ({ height: 0, timeMs: 0 }) });
   return () => (stream.chance(0.6) ? drawer.operation(stream.pick(named)) : undefined);
 }
@@ -138,12 +141,9 @@ function sampleGasSlot(stream: Stream): Operation {
   return stream.chance(0.8) ? slot : { ...slot, ...stream.pick([{ index: 0 }, { asset: 1 }, { flags: 2 }]) };
 }
 
-/** The account that submits plans, and then the senders. */
-const actorsOf = (keys: Keys): readonly Actor[] => actorsFrom(keys, "declared workload keys", 1 + SENDERS);
-
-/** Those that have an operation. */
+/** Those that have an operation. Drawn invitations would use up those that a consortium's candidates need. */
 function apisOf(choices: readonly ModuleChoice[], modules: readonly DeclaredHooks[]): readonly ModuleApi[] {
   return choices
     .flatMap((choice) => findChosen(modules, choice)?.state.api ?? [])
-    .filter(({ operations }) => Object.keys(operations).length > 0);
+    .filter((api) => Object.keys(api.operations).length > 0 && api !== consortium);
 }

@@ -30,6 +30,7 @@ export function isWrongRefusal(
   { verdict, isExpired }: { readonly verdict: string; readonly isExpired: boolean },
 ): boolean {
   if (code === "expired" && isExpired) return false;
+  if (code === "notMember") return verdict === "ok";
   const isPromised = code === "insufficientForFee" && canRetry;
   return TRANSACTION_CODE_NAMES.has(code) && code !== verdict && !isPromised;
 }

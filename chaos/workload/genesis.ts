@@ -6,6 +6,7 @@ import type { Switches } from "../../ledger/modules/legacy.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type ChainParameters, FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { consortium, NO_MONEY } from "../../types/modules/consortium.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Scenario } from "../scenario/manifest.ts";
@@ -107,8 +108,13 @@ export const FEE_FOR_BUILDER = feeOf(1) - Math.ceil((feeOf(1) * WORKLOAD_DEPOSIT
 /** The minimum bond on a chain that takes builders. */
 export const BUILDER_BOND_MIN = 1_000n;
 
+/** OG8: the scenario's chain has no money, and only its members send. */
+export const isConsortiumRun = ({ modules }: Pick<Scenario, "modules">): boolean =>
+  modules?.genesis.some(({ name }) => name === consortium.name) === true;
+
 /** The chain parameters that the scenario's workload relies on. */
-export function chainParametersOf({ protocol, sealing, builders }: Pick<Scenario, "protocol" | "sealing" | "builders">): ChainParameters {
+export function chainParametersOf(scenario: Pick<Scenario, "protocol" | "sealing" | "builders" | "modules">): ChainParameters {
+  const { protocol, sealing, builders } = scenario;
   const { deltaMsMin, deltaMsMax, heartbeatMs, newRulesFromHeight } = protocol;
   return {
     deltaMsMin,
@@ -119,6 +125,7 @@ export function chainParametersOf({ protocol, sealing, builders }: Pick<Scenario
     keygenWindowMs: sealing?.keygenWindowMs ?? 2_000,
     builderBondMin: builders === undefined ? 0n : BUILDER_BOND_MIN,
     ...(newRulesFromHeight === undefined ? WORKLOAD_DEPOSITS : FIRST_RULES_PARAMETERS),
+    ...(isConsortiumRun(scenario) && NO_MONEY.parameters),
   };
 }
 
@@ -168,13 +175,18 @@ export function workloadGenesis(options: {
   const listings = parts.flatMap((part) => part.sections?.listings ?? []).sort((a, b) => a.markets.length - b.markets.length);
   if (listings.length > 0) Object.assign(sections, { listings: listings.at(-1) });
   const planned = parts.flatMap((part) => part.sections?.plan?.modules ?? []).sort((left, right) => left.id - right.id);
-  return { assets, balances, ...sections, ...(sections.plan && { plan: { ...sections.plan, modules: planned } }) };
+  const { members } = options.scenario;
+  const money = isConsortiumRun(options.scenario)
+    ? { assets: NO_MONEY.assets, balances: [], members: members?.parameters }
+    : { assets, balances };
+  return { ...money, ...sections, ...(sections.plan && { plan: { ...sections.plan, modules: planned } }) };
 }
 
 /** L28: what the configuration of a simulated validator activates. */
-export const switchesOf = ({ members }: Scenario): Switches => ({
-  members: members && { fromHeight: members.fromHeight ?? 0, parameters: members.parameters },
-});
+export function switchesOf(scenario: Scenario): Switches {
+  const { members } = scenario;
+  return isConsortiumRun(scenario) ? {} : { members: members && { fromHeight: members.fromHeight ?? 0, parameters: members.parameters } };
+}
 
 /** The Ed25519 secret keys of the scenario's validators. */
 export const validatorKeysOf = (scenario: Scenario): readonly Uint8Array[] => keySeedsOf(scenario, "ed25519");

@@ -12,6 +12,7 @@ import { isModuleAccount } from "../modules/model_bank.ts";
 import type { ModelDeposits } from "../modules/model_deposits.ts";
 import { MODEL_BUNDLE_GAS, MODEL_GRACE_BLOCKS } from "../modules/model_gas.ts";
 import { KernelModel } from "../modules/model_kernel.ts";
+import { memberTableOf } from "../modules/model_members.ts";
 import { isLongSlot } from "../modules/model_runs.ts";
 import { type BlockHashes, ModelHistory } from "./ledger_model_history.ts";
 import { ModelPendings } from "./ledger_model_pendings.ts";
@@ -54,6 +55,8 @@ export interface LedgerModelOptions {
   readonly limits: ModelLimits;
   readonly modules: readonly ModelHooks[];
   readonly run?: AuditedRun | undefined;
+  /** MK90: the members until a module has others. Defaults to the validators of genesis. */
+  readonly founders?: readonly string[] | undefined;
   /** For the signatures of plans. Defaults to that of `run`. */
   readonly verifyEd25519?: VerifyEd25519 | undefined;
 }
@@ -100,7 +103,7 @@ export class LedgerModel {
   /** Undo log of the current group. Undefined outside a group. */
   #groupUndo: (() => void)[] | undefined;
 
-  constructor({ genesis, chainId, limits, modules, run, verifyEd25519 = run?.cluster.verifyEd25519 }: LedgerModelOptions) {
+  constructor({ genesis, chainId, limits, modules, run, founders, verifyEd25519 = run?.cluster.verifyEd25519 }: LedgerModelOptions) {
     this.#genesis = genesis;
     this.#chainId = chainId;
     this.timeMs = genesis.timeMs;
@@ -130,6 +133,7 @@ export class LedgerModel {
     const upgrade = (planned: PlannedModule, block: ModelBlock): boolean => this.modules.some((each) => each.upgrade?.(planned, block));
     const idOf = (sender: number): string => this.#senders.list[sender - 1]?.id ?? "";
     this.kernel = new KernelModel({ ledger, chainId, modules, validators, verifyEd25519, upgrade, attempt, idOf });
+    this.kernel.members.table = memberTableOf(this.modules, founders ?? genesis.validators.map((each) => each.ed25519PublicKey));
     const issuers = new Map(genesis.assets.map(({ asset, issuer }) => [asset, issuer]));
     for (const { account, asset, amount } of genesis.balances) {
       const payee = this.account(account, asset) ?? this.#storage.open({ id: account, asset });
@@ -226,7 +230,8 @@ export class LedgerModel {
     const { feeAsset } = this.#genesis.parameters;
     const isReserved =
       reservedAccounts(this.#genesis.parameters).includes(terms.sender) || (this.kernel.hasPlan && isModuleAccount(terms.sender));
-    if (isReserved || this.account(terms.sender, feeAsset) === undefined) failing.push(TX.unknownSender);
+    if (isReserved || this.kernel.members.refuses(terms) || this.account(terms.sender, feeAsset) === undefined)
+      failing.push(TX.unknownSender);
     return [...failing, ...this.#senders.errorsOf(terms)];
   }
 

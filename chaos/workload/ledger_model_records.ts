@@ -93,6 +93,8 @@ export interface ModelSealed {
 
 /** What is validated before any operation runs. An open transaction pays the required fee, and a sealed one all that it offers. */
 export interface Terms extends Pick<TransactionPayload, "chainId" | "sender" | "nonce" | "expiryHeight"> {
+  /** OG2: it is a request about members. */
+  readonly isRequest?: boolean;
   readonly offered: bigint;
   readonly required: bigint;
   readonly fee: bigint;

@@ -8,6 +8,7 @@ import type { ExecutableBlock, ExecutionResult } from "../../types/application.t
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { Member } from "../../types/members/members.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { Changes } from "../../types/revisions.ts";
 import type { Operation, TransactionPayload } from "../../types/transactions/transaction.ts";
@@ -122,6 +123,8 @@ export interface ModelBond {
   readonly boxedUntil: number;
 }
 
+export type ModelMember = Pick<Member, "id" | "owner" | "isSeated" | "isAdmitted">;
+
 /** Hooks for a block, in the order in which they are called, and then what is read after a block. */
 export interface ModuleModel {
   /** UP11: a plan names a later version of a module with a legacy placement. Returns true if that is this module, and it has switched.
@@ -147,6 +150,8 @@ export interface ModuleModel {
   proposerPayment?(): bigint;
   /** The validators of the next block, if they may differ from those of genesis. */
   validators?(): readonly Validator[];
+  /** MK90: the table of members as the last block's transactions left it. Empty before the first block with members. */
+  members?(): readonly ModelMember[];
   bonds?(): readonly ModelBond[];
   rootParts?(): RootParts;
   /** Describes the first of the module's invariants that is violated. */

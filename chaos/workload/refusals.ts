@@ -12,7 +12,7 @@ const NODE_CODES: ReadonlySet<string> = new Set([...OVERLOAD_CODES, ...STOP_CODE
 const BEHIND_CODES: ReadonlySet<string> = new Set(["expiryTooFar", "nonceTooFar"]);
 const STATE_CODES: ReadonlySet<string> = new Set([
   ...BEHIND_CODES,
-  ...["expired", "nonceReplayed", "nonceTooOld", "nonceConflict", "unknownSender", "insufficientForFee"],
+  ...["expired", "nonceReplayed", "nonceTooOld", "nonceConflict", "unknownSender", "notMember", "insufficientForFee"],
 ]);
 
 type Coded = Pick<Refusal, "code">;

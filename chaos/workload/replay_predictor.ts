@@ -128,7 +128,7 @@ export class ReplayPredictor implements Predictor {
     const isOpen = parsed.ok && bytes[0] === TRANSACTION_KINDS.open;
     const isPriority = how?.wasAccepted === true && isOpen && this.#ledger.plain?.priorityClaims?.(bytes, 0, bytes.length) !== undefined;
     const verdict = parsed.ok ? this.#ledger.check(parsed.transaction, 0n, isPriority ? "ordered" : "present") : undefined;
-    if (verdict?.ok === false && verdict.refusal.code === "keyRetired") return TRANSACTION_CODES.unknownSender;
+    if (verdict?.ok === false && ["keyRetired", "notMember"].includes(verdict.refusal.code)) return TRANSACTION_CODES.unknownSender;
     return verdict?.ok === false ? (TRANSACTION_CODES[verdict.refusal.code as keyof typeof TRANSACTION_CODES] ?? 0) : 0;
   }
 

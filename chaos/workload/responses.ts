@@ -282,7 +282,13 @@ export function describeLoss(
 
 /** Final refusals that were correct when given, although the transaction could be ordered now: a conflicting transaction was never
  *  ordered, the sender has since got an account or money, or the chain has since activated members. */
-const TEMPORARY_REASONS: ReadonlySet<string> = new Set(["nonceConflict", "insufficientForFee", "unknownSender", "membersNotYet"]);
+const TEMPORARY_REASONS: ReadonlySet<string> = new Set([
+  "nonceConflict",
+  "insufficientForFee",
+  "unknownSender",
+  "notMember",
+  "membersNotYet",
+]);
 
 /** Refusals that are correct once another sealing key is in use. */
 const KEY_REASONS: ReadonlySet<string> = new Set(["wrongSealingKey", "sealingKeyReplaced"]);

@@ -12,7 +12,7 @@ import { type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "
 import type { TraceEvent } from "../trace/events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { sendHighFee, sendPromised } from "./fee_workload.ts";
-import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
+import { type Client, createCast, type Ed25519Keys, isConsortiumRun } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_workload.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
 import {
@@ -84,7 +84,11 @@ const LATE = Height.of(10_000_000);
 const OPEN_MAX = 64;
 
 export const createWorkload = (options: WorkloadOptions): Workload =>
-  startWorkload(isCombined(options.scenario) ? { ...options, ed25519: { ...options.ed25519, actors: new Map() } } : options);
+  startWorkload(
+    isCombined(options.scenario) || isConsortiumRun(options.scenario)
+      ? { ...options, ed25519: { ...options.ed25519, actors: new Map() } }
+      : options,
+  );
 
 function startWorkload(options: WorkloadOptions): Workload {
   const { scenario, stream, chainId } = options;
@@ -93,7 +97,9 @@ function startWorkload(options: WorkloadOptions): Workload {
   const simulatedClient = createSimulatedClient({ validators: scenario.weights.length, byzantineValidators, stream });
   const plannedEndUs = scenario.phases.faultsMs * 1_000 + NEW_AFTER_FAULTS_US;
   let [endsAtUs, lateUs] = [plannedEndUs, 0];
-  const isBusy = clients > 0 && perSecond > 0;
+  // OG8: these clients move money.
+  const hasClients = clients > 0 && !isConsortiumRun(scenario);
+  const isBusy = hasClients && perSecond > 0;
   const isLedger = scenario.application === "ledger";
   const cast = createCast(isLedger ? options : { ...options, scenario: { ...scenario, workload: { ...scenario.workload, clients: 0 } } });
   const load: WorkloadBase = {
@@ -163,7 +169,7 @@ function startWorkload(options: WorkloadOptions): Workload {
     due: (atUs, countMax) => simulatedClient.due(atUs, countMax),
     follow: (order, atUs) => simulatedClient.send(order, atUs),
     addTransfer(atUs) {
-      if (clients > 0) send("transfer", { client: stream.below(clients), atUs }, { ...load, offerFactor: PRICE_MULTIPLE_MAX });
+      if (hasClients) send("transfer", { client: stream.below(clients), atUs }, { ...load, offerFactor: PRICE_MULTIPLE_MAX });
     },
     noteHeal(atUs) {
       endsAtUs = Math.min(endsAtUs, atUs + NEW_AFTER_FAULTS_US);
@@ -245,7 +251,7 @@ function startSealedWorkload(
       sendSealed(sealed, kind, { client, sealer, atUs });
     });
   };
-  schedule(stream.between(1, meanUs));
+  if (!isConsortiumRun(scenario)) schedule(stream.between(1, meanUs));
   return sealed;
 }
 

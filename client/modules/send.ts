@@ -1,7 +1,9 @@
 /** Sends one transaction: drafts it with one node, signs it, follows it on any node, and proves its result. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
+import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { assert } from "../../types/assert.ts";
+import { NOT_MEMBER } from "../../types/modules/consortium.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { exposureOf, isSealed as isEnvelope } from "../exposure.ts";
@@ -239,6 +241,7 @@ async function draftAt(
   if ("type" in draft) return withAdvice(draft);
   if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft };
   draft.release();
+  if (isConsortium(genesis)) return fail("unknownSender", NOT_MEMBER.advice);
   const advice = `The account ${account.id} does not exist yet. Have somebody pay it first; on a testnet, use the faucet.`;
   return fail("unknownSender", draft.own.lease === undefined ? advice : `${advice} ${UNSHOWN_ADVICE}`);
 }

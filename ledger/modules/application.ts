@@ -23,7 +23,7 @@ import { FIRST_TABLES_MAX, MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import type { Maturity } from "../../types/modules/maturity.ts";
 import { meantHint } from "../../types/near.ts";
 import type { InferShape } from "../../types/schema/index.ts";
-import type { BankCodeName, ModuleContext, ObjectBank, ObjectTable, TableReader, ValuesOf } from "./context.ts";
+import type { BankCodeName, Members, ModuleContext, ObjectBank, ObjectTable, TableReader, ValuesOf } from "./context.ts";
 import { type DatabaseHandlers, databaseHandlersOf, findDatabaseMistakes, openDatabase, withDatabase } from "./database.ts";
 import type { Liability } from "./funds.ts";
 import { decoded, type Handlers, implement, type Migration, type ModuleState } from "./interface.ts";
@@ -33,10 +33,12 @@ type Tables = Named<TableDeclaration>;
 type None = Record<never, never>;
 
 /** What a query may read: the state after the last executed block. */
-export interface QueryContext<T extends Tables = Tables> {
+export interface QueryContext<T extends Tables = Tables, V extends Fields = Fields> {
   readonly height: number;
   /** The block's time in ms since 1970. It is the same on every validator, which `Date.now()` is not. */
   readonly timeMs: number;
+  /** From the genesis, or from the last plan that named the application. */
+  readonly parameters: Values<V>;
   readonly tables: { readonly [K in keyof T]: TableReader<Values<T[K]["key"]>, Values<T[K]["value"]>> };
   readonly bank: Pick<ObjectBank, "account" | "feeAsset" | "balanceOf">;
   /** The application's `database`. A query can only read it. */
@@ -44,16 +46,19 @@ export interface QueryContext<T extends Tables = Tables> {
 }
 
 /** What a hook may read and change while a block is executed. */
-export interface HookContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>> extends QueryContext<T> {
+export interface HookContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>, V extends Fields = Fields>
+  extends QueryContext<T, V> {
   readonly tables: { readonly [K in keyof T]: ObjectTable<Values<T[K]["key"]>, Values<T[K]["value"]>> };
   readonly bank: ObjectBank;
+  readonly members: Members;
   readonly emit: { readonly [K in keyof E]: (event: Values<E[K]>) => void };
   /** `left` is the work that this call may still do, in about one unit for each record read or written. `charge` counts computation, in
    *  units of about 1 µs: call it before a long loop. */
   readonly work: Pick<ModuleContext["work"], "left" | "charge">;
 }
 
-export interface OperationContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>> extends HookContext<T, E> {
+export interface OperationContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>, V extends Fields = Fields>
+  extends HookContext<T, E, V> {
   /** The account that signed the transaction and pays its fee. */
   readonly sender: AccountId;
 }
@@ -77,27 +82,28 @@ export interface ApplicationHandlers<
   Errors extends Named<string> = Named<string>,
   Q extends Named<QueryDeclaration> = Named<QueryDeclaration>,
   P extends ModuleApi = ModuleApi,
+  V extends Fields = Fields,
 > extends DatabaseHandlers {
   /** One handler for each operation. Any result but "ok", and any throw, rolls the operation back. */
   readonly execute: {
-    readonly [K in keyof O]: (input: Values<O[K]>, context: OperationContext<T, E>) => "ok" | (keyof Errors & string) | BankCodeName;
+    readonly [K in keyof O]: (input: Values<O[K]>, context: OperationContext<T, E, V>) => "ok" | (keyof Errors & string) | BankCodeName;
   };
   /** One handler for each query. It returns undefined for "not found". */
   readonly respond?: {
-    readonly [K in keyof Q]: (input: Values<Q[K]["input"]>, context: QueryContext<T>) => InferShape<Q[K]["output"]> | undefined;
+    readonly [K in keyof Q]: (input: Values<Q[K]["input"]>, context: QueryContext<T, V>) => InferShape<Q[K]["output"]> | undefined;
   };
   /** Runs once, when this version becomes active: to write first entries, or to migrate the tables of the previous version. */
-  readonly activate?: (context: HookContext<T, E> & PreviousVersion<P>) => void;
-  readonly beginBlock?: (context: HookContext<T, E>) => void;
-  readonly endBlock?: (context: HookContext<T, E>) => void;
+  readonly activate?: (context: HookContext<T, E, V> & PreviousVersion<P>) => void;
+  readonly beginBlock?: (context: HookContext<T, E, V>) => void;
+  readonly endBlock?: (context: HookContext<T, E, V>) => void;
   /** By name, what must hold after every block. Each returns true, or else false or a message. Test chains, the simulator, chaos and
    *  measured testnets check them, without a bound on their work. A validator never does. */
-  readonly invariants?: Named<(context: QueryContext<T>) => boolean | string>;
+  readonly invariants?: Named<(context: QueryContext<T, V>) => boolean | string>;
   /** All that the application's account must hold, from its tables. It is checked like an invariant, and allows for gifts. */
-  readonly liabilities?: (context: Omit<QueryContext<T>, "bank">) => Iterable<Liability>;
+  readonly liabilities?: (context: Omit<QueryContext<T, V>, "bank">) => Iterable<Liability>;
 }
 
-export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
+export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P, V> {
   /** The name under which the client, the commands and the routes show the application. */
   readonly name: Name;
   /** 255 when left out. */
@@ -114,6 +120,8 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
    *  it filters, merges or moves them, "discarded" if they are to be deleted. An upgrade that leaves one out is refused. It is no
    *  part of the hash. */
   readonly replaces?: Named<TableFate>;
+  /** MK91: settings such as the first administrator. The genesis gives their values, and so does each plan. Up to 1,024 bytes. */
+  readonly parameters?: V;
   /** They are `ordered` unless they say otherwise, so that a client can also prove that a key is absent. */
   readonly tables?: T;
   /** Who pays for the rows of each table. In one that is left out, the sender of a new row locks a deposit until the row is deleted. */
@@ -148,6 +156,7 @@ const KEYS = [
   "previous",
   "dropped",
   "replaces",
+  "parameters",
   ...SECTIONS,
   "gas",
   "rows",
@@ -169,9 +178,12 @@ export function defineApplication<
   Errors extends Named<string> = None,
   Q extends Named<QueryDeclaration> = None,
   P extends DefinedApplication = DefinedApplication,
+  V extends Fields = None,
 >(
-  definition: ApplicationDeclaration<Name, T, O, E, Errors, Q, P> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q, P>>,
-): DefinedApplication<ApiOf<{ id: number; name: Name; version: number; tables: T; operations: O; events: E; errors: Errors; queries: Q }>> {
+  definition: ApplicationDeclaration<Name, T, O, E, Errors, Q, P, V> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q, P, V>>,
+): DefinedApplication<
+  ApiOf<{ id: number; name: Name; version: number; parameters: V; tables: T; operations: O; events: E; errors: Errors; queries: Q }>
+> {
   if (!isRecord(definition as unknown)) throw new DeclarationError(definition, findMistakes(definition));
   const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...rest } = definition;
   const { invariants = {}, liabilities, dropped, database, ...sections } = rest;
@@ -211,9 +223,9 @@ export function versionsOf(application: DefinedApplication): DefinedApplication[
 export function applicationState(api: ModuleApi, handlers: ApplicationHandlers): ModuleState {
   handlers.database?.load();
   return implement(api, (module: ModuleContext): Handlers => {
-    const { bank, emit, work } = module;
+    const { bank, emit, work, parameters, members, block } = module;
     const { db, tables, migrateFrom } = openDatabase(handlers, module);
-    const context = (): HookContext => ({ height: module.block.height, timeMs: module.block.timeMs, tables, bank, emit, work, db });
+    const context = (): HookContext => ({ height: block.height, timeMs: block.timeMs, tables, bank, emit, work, db, parameters, members });
     const { execute, respond = {}, activate, beginBlock, endBlock, invariants = {}, liabilities } = handlers;
     const hasHookWork = module.changes.pricedWork && costsIn(api).hookWork !== undefined;
     const start = ({ fromApi: _, ...migration }: Migration): void => {

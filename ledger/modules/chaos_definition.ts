@@ -61,6 +61,8 @@ export interface BlockChange<A extends ModuleApi = ModuleApi> {
 }
 
 export interface ChaosDefinition<A extends ModuleApi = ModuleApi, Memory = unknown> {
+  /** The application's parameters in a run whose scenario gives none. Left out: each account is one of `accounts`, and the rest is drawn. */
+  readonly parameters?: ((context: Pick<WorkloadContext, "accounts">) => ValuesOf<A["parameters"]>) | undefined;
   /** Creates what the workload remembers, such as secrets. Each chain gets its own, which a variable of the file would not. */
   readonly memory?: (() => Memory) | undefined;
   /** Returns the next operations, at most 64. They are sent among drawn ones, and any of them may fail or come late. */
@@ -75,7 +77,7 @@ export interface DefinedChaos extends ChaosDefinition {
   readonly application: Pick<ModuleApi, "name" | "version">;
 }
 
-const FUNCTIONS = ["memory", "workload"];
+const FUNCTIONS = ["parameters", "memory", "workload"];
 const SECTIONS = ["sometimes", "properties"];
 const SECTION_ENTRIES_MAX = 256;
 

@@ -150,6 +150,21 @@ export interface Sender {
   readonly isInCall: boolean;
 }
 
+export interface Organisation {
+  /** The member's permanent id: the account of its first validator key. */
+  readonly id: AccountId;
+  /** The account that acts for it now. */
+  readonly owner: AccountId;
+}
+
+/** MK90: the organisations in the validator set, without those that a vote has expelled. */
+export interface Members {
+  /** Ascending by id. */
+  list(): readonly Organisation[];
+  /** The id of the member for which this account acts, as its owner or as a writer that it has added. */
+  of(account: AccountId): AccountId | undefined;
+}
+
 type FieldsOf<L> = L extends { readonly fields: infer F extends Fields } ? F : never;
 export type ValuesOf<L> = Values<FieldsOf<L>>;
 export type ObjectTableOf<T> = T extends { readonly key: infer K; readonly value: infer V } ? ObjectTable<ValuesOf<K>, ValuesOf<V>> : never;
@@ -174,6 +189,7 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly parameters: ValuesOf<A["parameters"]>;
   /** MK32: the validators of the block under way, and between blocks those of the next one. It costs no work. */
   readonly validators: () => ValidatorSetContext;
+  readonly members: Members;
   /** MK40: the sealing key of the block under way. Undefined while there is none, and in any call but the hook `beginBlock`. */
   readonly keySharing: () => KeySharing | undefined;
   /** What a word-form handler returns. */

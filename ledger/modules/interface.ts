@@ -37,6 +37,8 @@ export interface ModuleState {
   readonly issuesAsset?: boolean;
   /** AK3, AK4: it finds `senders` in its context. */
   readonly changesKeys?: boolean;
+  /** OG5: it finds `accounts` in its context. */
+  readonly opensAccounts?: boolean;
   /** X331, X550: it finds `issuers` in its context. */
   readonly changesIssuers?: boolean;
   /** MK42: it may have `duties` among its handlers. */

@@ -46,6 +46,11 @@ export class LongExecutor {
     return this.#upgrades.hasPlan;
   }
 
+  /** OG2: whether the chain is a consortium in which the sender of the transaction in the reader may not send it. */
+  refusesSender(): boolean {
+    return this.runtime.environment.membership.refusesLoaded(this.#reader);
+  }
+
   /** GW3: the number of the transaction's slots, without a gas slot at its end. */
   get actingCount(): number {
     const count = this.#reader.operationCount;

@@ -19,6 +19,7 @@ import type { Access, Callable, Metering } from "./frame.ts";
 import type { Handlers, Migration, ModuleState, PendingOperation, WorkBounds } from "./interface.ts";
 import { LayoutWords } from "./layout_words.ts";
 import { WORK_DEFAULTS } from "./limits.ts";
+import type { Membership } from "./membership.ts";
 import { BANK_CODES, type BankOptions, createBank } from "./module_bank.ts";
 import { ModuleTable } from "./module_table.ts";
 import type { StoredModule } from "./module_tree.ts";
@@ -31,6 +32,7 @@ import type { Tenancy } from "./tenancy.ts";
 export interface Environment extends BankOptions {
   readonly events: EventLog;
   readonly validators: ModuleContext["validators"];
+  readonly membership: Membership;
   readonly block: BlockInfo;
   /** MK19. `id` is that of the module whose account is the sender. */
   readonly isWellFormed: (operation: EncodedOperation) => boolean;
@@ -191,6 +193,7 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
     ),
     ...(api.database !== undefined && { pages: pageTableOf(stores.at(-1) as EntryStore, frame) }),
     validators: environment.validators,
+    members: environment.membership.contextFor(work),
     bank: createBank(api.id, environment),
     ...emittersOf(api, environment),
     parameters: Object.freeze(parameters),

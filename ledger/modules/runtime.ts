@@ -32,6 +32,7 @@ import { FramedCallee } from "./framed_callee.ts";
 import { hashedSetOf } from "./hashed_set.ts";
 import type { PendingOperation } from "./interface.ts";
 import { FEE_LIMIT } from "./limits.ts";
+import { Membership } from "./membership.ts";
 import type { Environment, ModuleInstance } from "./module_instance.ts";
 import { type ProofOwner, Proofs } from "./proofs.ts";
 import type { CallRunner, Issuer } from "./remote.ts";
@@ -72,9 +73,7 @@ export class ModuleRuntime implements DeclaredModules {
   /** MK28: of the running operation. */
   #certified: { readonly verify: VerifyHook; readonly payload: Uint32Array } | undefined;
   /** MK44: of the running operation, until it has asked for its validation result. */
-  #proving:
-    | { readonly owner: ProofOwner; readonly instance: ModuleInstance; readonly operation: Callable<Uint32Array, number> }
-    | undefined;
+  #proving: Readonly<{ owner: ProofOwner; instance: ModuleInstance; operation: Callable<Uint32Array, number> }> | undefined;
   #charge: (() => void) | undefined;
   #issuer: Issuer | undefined;
   readonly #state: LedgerState;
@@ -88,7 +87,6 @@ export class ModuleRuntime implements DeclaredModules {
   #callees: readonly { readonly id: number; readonly name: string; readonly callee: Callee<unknown> }[] = [];
 
   constructor(state: LedgerState, reader: TransactionReader, feeAsset: number) {
-    const { frame } = this;
     const current = (): BlockInfo => this.#block;
     const block: BlockInfo = {
       get height() {
@@ -105,12 +103,13 @@ export class ModuleRuntime implements DeclaredModules {
     const bls = createCachedVerifier(state.options.backends?.bls);
     this.environment = {
       state,
-      frame,
+      frame: this.frame,
       feeAsset,
       validators: () => hashedSetOf(this.changedValidators?.() ?? state.options.genesis),
+      membership: new Membership(state),
       block,
       sender: new Uint32Array(ID_WORDS),
-      events: new EventLog(state.undo, frame),
+      events: new EventLog(state.undo, this.frame),
       isWellFormed: (operation) => this.#findMalformed(operation) === 0,
       executeFor: (id, operation) => this.#executeFor(id, operation),
       countStep: (id) => this.meter?.countStep(id),
@@ -168,6 +167,7 @@ export class ModuleRuntime implements DeclaredModules {
       })),
     );
     this.#issuer = this.calleeOf<Issuer>("issuer")?.callbacks;
+    this.environment.membership.install(instances);
     this.#reader.resolveKey = keyResolverOf(instances);
     this.#state.payees.resolveKey = this.#reader.resolveKey;
     this.#state.payees.refusesTransfer = transferGuardOf(this);

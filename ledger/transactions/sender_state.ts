@@ -9,12 +9,12 @@ import { readAmount, readInteger } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import { ACCOUNT, ACCOUNT_FLAG_ISSUER, SENDER } from "../tables/record_layout.ts";
 import { type RecordTable, recordOffset } from "../tables/record_table.ts";
-import { KEY_RETIRED } from "./not_run.ts";
+import { KEY_RETIRED, NO_MEMBER } from "./not_run.ts";
 import type { CostTerms } from "./transaction_cost.ts";
 
 const AMOUNT_MAX = 2n ** 128n - 1n;
 
-export function createSenderReader({ state, dispatch, parameters }: CostTerms): (sender: string) => SenderState | Refusal {
+export function createSenderReader({ state, dispatch, runtime, parameters }: CostTerms): (sender: string) => SenderState | Refusal {
   const { accounts, nonces } = state;
   const key = new Uint32Array(ACCOUNT.keyWords);
   const keyBytes = new Uint8Array(key.buffer);
@@ -24,6 +24,7 @@ export function createSenderReader({ state, dispatch, parameters }: CostTerms): 
   return (sender) => {
     writeHex(sender, keyBytes, 0);
     if (dispatch.reader.resolveKey?.(key, ACCOUNT.id) !== undefined) return KEY_RETIRED.refusal;
+    if (runtime.environment.membership.refuses(key, ACCOUNT.id, "any")) return NO_MEMBER.refusal;
     const payer = accounts.find(key);
     if (payer === 0) return refusalOf("unknownSender");
     const window = accounts.senderOf(payer);

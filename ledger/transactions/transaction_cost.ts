@@ -28,7 +28,7 @@ export interface CostTerms {
   readonly state: LedgerState;
   readonly parameters: Genesis["parameters"];
   readonly dispatch: Dispatch;
-  readonly runtime: Pick<ModuleRuntime, "tenancy">;
+  readonly runtime: Pick<ModuleRuntime, "tenancy" | "environment">;
   readonly meter: FeeMeter;
 }
 

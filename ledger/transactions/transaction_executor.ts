@@ -27,7 +27,7 @@ import { isModuleAccount } from "../modules/module_bank.ts";
 import type { Tenancy } from "../modules/tenancy.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { WorkMeter } from "../work/work_meter.ts";
-import { KEY_RETIRED, NONCE_CODES, NOT_RUN } from "./not_run.ts";
+import { KEY_RETIRED, NO_MEMBER, NONCE_CODES, NOT_RUN } from "./not_run.ts";
 import { allOk, OperationExecutor } from "./operation_executor.ts";
 import { createPrepayment, type Prepayment } from "./prepaid_gas.ts";
 import { OPERATIONS_AT, operationCountOf, PAYLOAD } from "./transaction_bytes.ts";
@@ -123,6 +123,7 @@ export class TransactionExecutor {
   #checkLoaded(reservedFees: bigint, rule: OfferRule): CheckResult {
     const { meter } = this;
     if (this.#reader.isKeyRetired) return KEY_RETIRED;
+    if (this.#long.refusesSender() && this.#isOwnChain()) return NO_MEMBER;
     let code = this.#validateEnvelope(this.#state.meta.height + 1, rule);
     const refusal = code === "ok" || code === "feeTooLow" ? meter.refusalOf(code, this.#gas) : undefined;
     if (refusal !== undefined) return { ok: false, refusal };
@@ -345,10 +346,9 @@ export class TransactionExecutor {
 
   #isSenderReserved(): boolean {
     const { reservedAccounts } = this.#dispatch;
-    for (let index = 0; index < reservedAccounts.length; index++) {
+    for (let index = 0; index < reservedAccounts.length; index++)
       if (this.#reader.isSender(reservedAccounts[index] as Uint32Array, 0)) return true;
-    }
-    return isModuleAccount(this.#reader.words, PAYLOAD.sender) && this.#long.hasPlan;
+    return (isModuleAccount(this.#reader.words, PAYLOAD.sender) && this.#long.hasPlan) || this.#long.refusesSender();
   }
 
   #useNonce(): void {

@@ -1,7 +1,7 @@
 /** Holds the current transaction as aligned words in the layout of an open payload, so that one executor serves open and sealed
  *  transactions. A sealed one is loaded in two steps: first its envelope, and its content when that runs. */
 
-import type { ParsedTransaction } from "../../types/application.ts";
+import { type ParsedTransaction, TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
@@ -34,7 +34,7 @@ export class TransactionReader {
   isSealed = false;
   /** False while only an envelope is loaded. */
   hasSlots = false;
-  /** The first byte of the last transaction that `load` got. */
+  /** The first byte of the transaction. */
   kind = 0;
   /** Undefined on a chain where each key is its account's id. */
   resolveKey: ResolveKey | undefined;
@@ -152,6 +152,7 @@ export class TransactionReader {
       Number.isInteger(this.operationCount) && this.operationCount > 0,
       "SP2: the form of a transaction was checked before it is read",
     );
+    this.kind = TRANSACTION_KINDS.open;
     this.isSealed = false;
     this.hasSlots = true;
     this.#hash = undefined;

@@ -17,6 +17,7 @@ import type { Migration, ModuleState } from "../modules/interface.ts";
 import { issuerAccessOf } from "../modules/issuer_access.ts";
 import { issuingAccessOf } from "../modules/issuing_access.ts";
 import { kernelAccessOf } from "../modules/kernel_access.ts";
+import { accountAccessOf } from "../modules/membership.ts";
 import { instantiate, type ModuleInstance } from "../modules/module_instance.ts";
 import { tableReaderOf } from "../modules/module_table.ts";
 import type { ModuleTree, StoredModule } from "../modules/module_tree.ts";
@@ -189,6 +190,7 @@ function servicesOf(
   if (knownOf(planned, state).hostsPrograms === true) entries.push(["hosting", hostingAccessOf(api, parts)]);
   if (knownOf(planned, state).issuesAsset === true) entries.push(["issuing", issuingAccessOf(api.id, parts)]);
   if (knownOf(planned, state).changesKeys === true) entries.push(["senders", senderAccessOf(parts)]);
+  if (knownOf(planned, state).opensAccounts === true) entries.push(["accounts", accountAccessOf(state, parts.runtime.frame)]);
   if (knownOf(planned, state).changesIssuers === true) entries.push(["issuers", issuerAccessOf(state, parts.runtime)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }

@@ -3,7 +3,7 @@
 import type { VerifyEd25519 } from "../../types/backends.ts";
 import { fromHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
-import { LEGACY_ID_MAX } from "../../types/modules/limits.ts";
+import { LEGACY_ID_MAX, MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import type { PlanCodeName } from "../../types/modules/result_codes.ts";
 import { type PlannedModule, planSigningBytes, type SignedPlan } from "../../types/modules/upgrade_plan.ts";
 import { isQuorum, type Validator } from "../../types/votes/validator_set.ts";
@@ -37,8 +37,8 @@ export function canFollow(active: PlannedModule | undefined, planned: PlannedMod
   if (active === undefined) return true;
   if (planned.version === active.version + 1) return true;
   if (planned.id <= LEGACY_ID_MAX) return false;
-  // UP19: an application has no parameters. Whether it has declared the skipped versions is checked at the plan's height.
-  if (changes.namedReplacements && planned.version > active.version) return planned.parameters.length === 0;
+  // UP19: for applications. Whether one has declared the skipped versions is checked at the plan's height.
+  if (changes.namedReplacements && planned.version > active.version) return planned.id === MODULE_ID_MAX || planned.parameters.length === 0;
   return planned.version === active.version && planned.declaration === active.declaration;
 }
 

@@ -4,6 +4,7 @@
 import { writeFile } from "node:fs/promises";
 import * as z from "zod";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
+import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { fromHex, toHex, tryFromHex } from "../../types/bytes.ts";
 import {
   areParametersOfOneFormat,
@@ -25,10 +26,12 @@ import {
   MEMBERS_SPAN_MS_MAX,
   type MembersParameters,
 } from "../../types/members/members.ts";
+import { hasNoMoney } from "../../types/modules/consortium.ts";
 import { MODULE_ID_MAX, MODULE_VERSION_MAX, PARAMETERS_BYTES_MAX, PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { FIRST_RULES, hasDepositsAndBurning, LATEST_RULES, type ProtocolRules } from "../../types/protocol_rules.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { withImpliedMoney, withoutImpliedMoney } from "./genesis_consortium.ts";
 import { readLargeJsonFile, type Warn } from "./json_file.ts";
 import { amountBelow } from "./whole_number.ts";
 
@@ -279,9 +282,15 @@ export const genesisSchema = strict({
     .describe("Closes every node unless it has `open`. `createReplicaNetwork` sets it. The chain id does not cover it."),
 });
 
+/** `genesisSchema`, which a consortium's file satisfies once it has the keys that it leaves out. */
+export const genesisFileSchema = z.preprocess(withImpliedMoney, genesisSchema);
+
 /** Reads and checks a genesis file. Throws CommandFailure "usage" naming every mistake by its path. */
 export async function readGenesis(path: string, warn?: Warn): Promise<Genesis> {
-  const { markets, plan, ...json } = await readLargeJsonFile(path, "genesis", genesisSchema, warn);
+  return genesisOfJson(await readLargeJsonFile(path, "genesis", genesisFileSchema, warn), path);
+}
+
+export function genesisOfJson({ markets, plan, ...json }: z.output<typeof genesisSchema>, path: string): Genesis {
   const genesis: Genesis = {
     ...json,
     ...(markets === undefined ? {} : { markets: marketsFromJson(markets) }),
@@ -345,10 +354,14 @@ function parametersToJson(parameters: ChainParameters): z.input<typeof parameter
   return { ...json, rules, accountDeposit: accountDeposit.toString(), assetDeposit: assetDeposit.toString(), feeBurnPercent };
 }
 
+/** OG1: a consortium's file says nothing of money. */
+export const genesisToFile = (genesis: Genesis): object =>
+  isConsortium(genesis) && hasNoMoney(genesis) ? withoutImpliedMoney(genesisToJson(genesis)) : genesisToJson(genesis);
+
 /** Writes `genesis` as readable JSON, replacing what was there. */
 export async function writeGenesis(path: string, genesis: Genesis): Promise<void> {
   try {
-    await writeFile(path, `${JSON.stringify(genesisToJson(genesis), undefined, 2)}\n`);
+    await writeFile(path, `${JSON.stringify(genesisToFile(genesis), undefined, 2)}\n`);
   } catch (cause) {
     throw new CommandFailure("environment", `genesis ${path} cannot be written (${messageOf(cause)})`, { cause });
   }

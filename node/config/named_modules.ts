@@ -25,19 +25,25 @@ interface PlanEncoding {
 export interface PlannableEntry<Commands = PlanEncoding> {
   readonly api: ModuleApi;
   readonly application?: unknown;
+  readonly file?: string | undefined;
   /** Only the markets have a key of their own in a genesis template. */
   readonly template?: () => Promise<{ readonly marketsKey: MarketsKey }>;
   readonly commands?: () => Promise<{ readonly commands: Commands }>;
 }
 
-export type PlannableModule<Commands = PlanEncoding> = Partial<Commands> & { readonly api: ModuleApi; readonly isApplication?: boolean };
+export type PlannableModule<Commands = PlanEncoding> = Partial<Commands> & {
+  readonly api: ModuleApi;
+  readonly isApplication?: boolean;
+  readonly file?: string | undefined;
+};
 
 export const plannableOf = <Commands>(entries: readonly PlannableEntry<Commands>[]): Promise<readonly PlannableModule<Commands>[]> =>
   Promise.all(
-    entries.map(async ({ api, commands, application }) => ({
+    entries.map(async ({ api, commands, application, file }) => ({
       ...((await commands?.())?.commands as Partial<Commands>),
       api,
       isApplication: application !== undefined,
+      file,
     })),
   );
 

@@ -19,7 +19,8 @@ import { createStoreReads } from "../history/thread/store_reads.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "../machine/application.ts";
 import { createMeters } from "../machine/meters.ts";
-import { createFailureLog, warnOfOlderRevision } from "../machine/upgrade_watch.ts";
+import { createFailureLog, warnOfOlderRevision, watchApplicationCode } from "../machine/upgrade_watch.ts";
+import { ownCodeOf } from "../modules/application_code.ts";
 import { createModuleHost, type ModuleHost, type NodePart } from "../modules/host.ts";
 import { exchangesOf, type NodeModule, type ShardWorkers, viewOf } from "../modules/interface.ts";
 import { type LoadedParts, loadParts } from "../modules/loaded_parts.ts";
@@ -258,6 +259,7 @@ export class Host implements LedgerHost, LedgerFacts {
     application.listen(createFailureLog(log));
     application.gate.follow({ onLoaded: onProofsVerified, onFailure: fail });
     warnOfOlderRevision(application, log);
+    application.listen(watchApplicationCode(application.ledger, ownCodeOf(this.#options.modules), log));
     return {
       inquiries: hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
       exchanges: hosted.flatMap(exchangesOf),

@@ -4,6 +4,7 @@
 import { CommandFailure } from "../../command/failure.ts";
 import type { ApplicationView } from "../../types/application_view.ts";
 import { REVISION_MODULES } from "../../types/modules/revision.ts";
+import { type Code, describeOtherCode } from "../modules/application_code.ts";
 import type { ExecutionListener } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
 import { describeOlderRevision, outdatedModulesOf, runningModulesOf, VERSIONS_ADVICE } from "../operator/revision_text.ts";
@@ -46,6 +47,30 @@ export function warnOfOlderRevision(
   const chain = `at height ${application.height} this chain`;
   if (older !== undefined) log.warn({ revision: revision() }, `${chain} ${older} ${advice}`);
   if (outdated.length > 0) log.warn({ modules: outdated }, `${chain} runs earlier versions of ${outdated.join(", ")}. ${VERSIONS_ADVICE}`);
+}
+
+/** OG7: warns at the start, and when the chain has accepted a plan. */
+export function watchApplicationCode(
+  ledger: NodeApplication["ledger"],
+  own: Code | undefined,
+  log: Pick<Logger, "warn">,
+): ExecutionListener {
+  if (ledger === undefined || own === undefined) return {};
+  let warned: string | undefined;
+  const check = (): void => {
+    const message = describeOtherCode(own, ledger.modules);
+    if (message !== undefined && message !== warned) log.warn(message);
+    warned = message;
+  };
+  check();
+  let sequence = ledger.modules.upgrades.nextSequence;
+  return {
+    onExecuted() {
+      const { nextSequence } = ledger.modules.upgrades;
+      if (nextSequence !== sequence) check();
+      sequence = nextSequence;
+    },
+  };
 }
 
 export function createFailureLog(log: Pick<Logger, "warn">): ExecutionListener {

@@ -124,7 +124,7 @@ export function genesisPlanOf({ api, file }: Pick<LoadedApplication, "api" | "fi
   if (api.parameters.bytes > 0) {
     throw new CommandFailure(
       "usage",
-      `--application ${file}: "${api.name}" has parameters, so the "plan" of a genesis template must name it`,
+      `--application ${file}: "${api.name}" has parameters; give them in a template, as "modules": [{ "name": "${api.name}", "parameters": { … } }]`,
     );
   }
   const all = [...modules, plannedModuleOf(api)].sort((left, right) => left.id - right.id);

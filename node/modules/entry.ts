@@ -11,7 +11,7 @@ export interface NodeModuleEntry {
   /** As in its state. State sync needs it to check a snapshot's manifest before the state is loaded. */
   readonly isPrivileged?: boolean | undefined;
   /** For the operator's application: the absolute path from which a thread loads it again. */
-  readonly file?: string;
+  readonly file?: string | undefined;
   readonly node?: () => Promise<{ readonly node: NodeModule }>;
   /** HK1: the keeper that its node part opens. */
   readonly history?: () => Promise<{ readonly history: KeeperKind }>;

@@ -1,8 +1,10 @@
 /** CN1: whether a node is closed, and which validators it admits while the set changes. */
 
+import { isConsortium } from "../../crypto/planned_consortium.ts";
 import type { ClosedOptions } from "../../p2p/options.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { ValidatorSet } from "../../types/votes/validator_set.ts";
+import type { AdmissionVote, Member } from "../../types/members/members.ts";
+import { isQuorum, type ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { Machine } from "../machine/machine.ts";
 
@@ -17,13 +19,17 @@ export const closedOf = ({ closed, open }: Choice, chain: Chain): NodeConfig["cl
 
 /** Undefined for a node that admits everybody. */
 export function closedOptionsOf(
-  config: Choice,
-  { epochs, replica, identity }: Pick<Machine, "epochs" | "replica" | "identity">,
+  config: Choice & Pick<NodeConfig, "peers">,
+  { epochs, replica, identity, application }: Pick<Machine, "epochs" | "replica" | "identity" | "application">,
 ): ClosedOptions | undefined {
   const closed = closedOf(config, identity.genesis);
   if (closed === undefined || epochs === undefined) return closed;
   return {
     ...closed,
+    ...(isConsortium(identity.genesis) && {
+      isMember: (peer) =>
+        isOfMember(peer, { members: application.query("candidates").all, genesis: identity.genesis, peers: config.peers }),
+    }),
     isValidatorKey(key) {
       const hasKey = ({ validators }: ValidatorSet): boolean => validators.some(({ ed25519PublicKey }) => ed25519PublicKey === key);
       const { sets } = epochs.links;
@@ -32,4 +38,23 @@ export function closedOptionsOf(
       return sets.some(hasKey) && replica.status.executedHeight <= epochs.machine.state.startHeight;
     },
   };
+}
+
+/** OG9: whether the peer is the node of an organisation that the members have admitted, and that is no validator now. A founder's
+ *  address is in the configuration, and any other one on the chain. */
+export function isOfMember(
+  peer: { readonly id: string; readonly key: string | undefined },
+  { members, genesis, peers }: { readonly members: readonly Member[]; readonly genesis: Genesis } & Pick<NodeConfig, "peers">,
+): boolean {
+  const seated = members.filter(({ isSeated }) => isSeated).map(({ id }) => id);
+  const haveQuorum = (votes: readonly AdmissionVote[]): boolean =>
+    isQuorum(votes.filter(({ member }) => seated.includes(member)).length, seated.length);
+  const hasPeerId = (address: string): boolean => address.endsWith(`/p2p/${peer.id}`);
+  const founder = peers.find(({ addresses }) => addresses.some(hasPeerId))?.validator;
+  const founderId = founder === undefined ? undefined : genesis.validators[founder]?.ed25519PublicKey;
+  return members.some(
+    ({ id, keys, address, isAdmitted, admitting, expelling }) =>
+      (keys.ed25519PublicKey === peer.key || hasPeerId(address) || id === founderId) &&
+      (isAdmitted || (haveQuorum(admitting) && !haveQuorum(expelling))),
+  );
 }

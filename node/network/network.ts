@@ -6,6 +6,7 @@ import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { lookUpName } from "../../command/names/resolver.ts";
 import { leastDeltaMsOf } from "../../consensus/distance.ts";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
+import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { memberBindingOf } from "../../engine/replica/epochs/choose_set.ts";
 import type { Network, PeerAddresses } from "../../p2p/interface.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
@@ -122,6 +123,7 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
   // A validator that joined after genesis proves its key as an account, like a builder.
   const builder = self !== undefined && self >= genesis.validators.length ? epochs?.own?.ed25519PublicKey : identity.builder;
   const hasClaim = self !== undefined || builder !== undefined;
+  const isCandidate = isConsortium(genesis) && identity.isValidator && remoteSigner === undefined;
   const peers = peersOf(config, machine);
   try {
     const options: NetworkOptions = {
@@ -131,8 +133,8 @@ async function openNetwork(parts: NetworkParts, before: readonly string[], stand
       self,
       builder: builder as AccountId | undefined,
       // A full node gets a new node key in each process: nobody dials it, and two processes with one key file must not displace each
-      // other.
-      nodeSeed: self === undefined ? new Uint8Array(randomBytes(32)) : identity.nodeSeed,
+      // other. OG9: the closed nodes of a consortium know a candidate by its key.
+      nodeSeed: self === undefined && !isCandidate ? new Uint8Array(randomBytes(32)) : identity.nodeSeed,
       signHandshake: hasClaim && keys !== undefined ? (message) => signEd25519(keys.ed25519Seed, message) : undefined,
       ...(remoteSigner && { stopMsMax: ROLE_CHANGE_STOP_MS }),
       ...(remoteSigner && hasClaim && { signRemotely: remoteSigner.sign, hurriesForMs: TAKEOVER_MS }),

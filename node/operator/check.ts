@@ -10,6 +10,7 @@ import { peerWarningsOf } from "../config/peer_warnings.ts";
 import { withMembers } from "../config/switches.ts";
 import { chainOf, createApplication } from "../machine/application.ts";
 import { loadBlsBackend } from "../machine/bls_backend.ts";
+import { describeOtherCode, ownCodeOf } from "../modules/application_code.ts";
 import type { ListedEntry } from "../modules/entry.ts";
 import { closedOf } from "../network/closed.ts";
 
@@ -26,7 +27,9 @@ export async function checkValidator(configFile: string, { passphraseFile, modul
   const genesis = await readGenesis(config.genesis, warn);
   const { suite: bls } = await loadBlsBackend();
   requirePossession(genesis.validators, bls);
-  await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
+  const { ledger } = await createApplication(chainOf(genesis, config, modules), { warn: () => undefined });
+  const otherCode = ledger && describeOtherCode(ownCodeOf(modules), ledger.modules);
+  if (otherCode !== undefined) warn(otherCode);
   const keys = await readOwnKeys(config, await readPassphrase(config.passphraseEnv, passphraseFile), warn);
   const { observer, upgradedChain, keyFile, dataDirectory, listen, rpc, peers, signer } = config;
   const closed = closedOf(config, genesis);

@@ -46,8 +46,9 @@ export function createClosed(network: NetworkOptions, { peers, dial, drop }: Par
 
   function isAdmitted({ key, identity }: Pick<Candidate, "key" | "identity">): boolean {
     if (isOwn(key)) return true;
-    if (identity.validator !== undefined) return identity.key === undefined || isValidatorKey(identity.key);
-    return identity.builder !== undefined && handlers.isBuilder(identity.builder);
+    if (identity.validator !== undefined && (identity.key === undefined || isValidatorKey(identity.key))) return true;
+    if (identity.validator === undefined && identity.builder !== undefined && handlers.isBuilder(identity.builder)) return true;
+    return closed?.isMember?.({ id: key, key: identity.key }) === true;
   }
 
   async function tryDial(node: OwnNode): Promise<DialResult> {

@@ -22,6 +22,7 @@ const MODULE_PARTS: Readonly<Record<string, ModulePart>> = {
   options: ["options", "build/options"],
   lending: ["lending", "build/lending"],
   rekey: ["key changes", "build/rekey"],
+  consortium: ["consortia", "operate/consortium"],
   guards: ["guards", "build/guards"],
   fees: ["congestion fees", "venue/fees"],
   rent: ["rent", "venue/rent"],

@@ -1,7 +1,7 @@
 /** `sealstone/engine`: what an application, its tests and a builder import. It loads in browsers, so a page can share the declaration. */
 
 import type { DefinedApplication } from "../../ledger/modules/application.ts";
-import type { TestChain } from "../../ledger/modules/test_chain.ts";
+import type { TestChain, TestChainOptions } from "../../ledger/modules/test_chain.ts";
 
 export { sha256 } from "../../crypto/application_hash.ts";
 export {
@@ -26,14 +26,22 @@ export {
   type WorkloadContext,
   type WorkloadOperation,
 } from "../../ledger/modules/chaos_definition.ts";
+export type { Members, Organisation } from "../../ledger/modules/context.ts";
 export { rowsOf } from "../../ledger/modules/funds.ts";
 export type { AccountId } from "../../types/ids.ts";
 export type { MarketOperation } from "../../types/markets/market_operation.ts";
 export { DeclarationError } from "../../types/modules/declaration.ts";
 export { type Field, type Infer, t } from "../../types/schema/index.ts";
-export type { DefinedApplication, TestChain };
+export type { DefinedApplication, TestChain, TestChainOptions };
 
 /** Runs an application on the real ledger in this process, for its tests. Only this call loads the ledger. */
-export async function createTestChain<A extends DefinedApplication>(application: A): Promise<TestChain<A>> {
-  return (await import("../../ledger/modules/test_chain.ts")).openTestChain(application);
+export async function createTestChain<A extends DefinedApplication>(application: A, options?: TestChainOptions<A>): Promise<TestChain<A>> {
+  const { openTestChain } = await import("../../ledger/modules/test_chain.ts");
+  if (options?.members === undefined) return openTestChain(application, options);
+  const parts = await Promise.all([import("../../modules/members/state/index.ts"), import("../../modules/consortium/state/index.ts")]);
+  return openTestChain(
+    application,
+    options,
+    parts.map(({ state }) => state),
+  );
 }

@@ -1,6 +1,8 @@
 /** `sealstone/node`: runs a validator or a full node inside your program. */
 
+import { fileURLToPath } from "node:url";
 import type { ReplicaNetworkOptions } from "../../cli/replica_network.ts";
+import type { Account } from "../../client/keys.ts";
 import type { ClientOptions } from "../../client/modules/session.ts";
 import type { Client } from "../../exchange/client/client.ts";
 import type { HostedNode } from "../../node/embedded/host.ts";
@@ -43,4 +45,26 @@ export async function startNode(options: NodeOptions): Promise<EmbeddedNode> {
 export async function createReplicaNetwork(directory: string, options: ReplicaNetworkOptions = {}): Promise<void> {
   await requireSupportedPlatform();
   await (await import("../../cli/replica_network.ts")).writeReplicaNetwork(directory, options);
+}
+
+export interface ConsortiumOptions {
+  /** The file of the application that the consortium runs. */
+  readonly application: string | URL;
+  /** The application's parameters, as JSON. */
+  readonly parameters?: Readonly<Record<string, unknown>> | undefined;
+  /** The first of eight ports: four for peers, and four for the RPC. Default: 4001 and 8080. */
+  readonly port?: number | undefined;
+}
+
+/** Does `sealstone consortium init`: writes four members on this machine, as `member0` to `member3` with `config.json` and `passphrase`. */
+export async function createConsortium(directory: string, { application, ...options }: ConsortiumOptions): Promise<void> {
+  await requireSupportedPlatform();
+  const file = `${application}`.startsWith("file:") ? fileURLToPath(application) : `${application}`;
+  await (await import("../../cli/consortium/founding.ts")).writeLocalConsortium(directory, { ...options, application: file });
+}
+
+/** The own account of a consortium's member, from the key file that its configuration names. The passphrase is found as for `startNode`. */
+export async function readMemberAccount(config: string, { passphraseFile }: { readonly passphraseFile?: string } = {}): Promise<Account> {
+  await requireSupportedPlatform();
+  return (await (await import("../../cli/consortium/member.ts")).readMember({ config, passphraseFile })).account;
 }

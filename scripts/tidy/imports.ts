@@ -43,7 +43,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   chaos: { values: [...UP_TO_NODE, "client", "sqlite"], typesOnly: [] },
   // The two drivers of chaos/ never import each other.
   simulator: { values: [...UP_TO_NODE, "client", "chaos"], typesOnly: [] },
-  testnet: { values: [...UP_TO_NODE, "client", "chaos"], typesOnly: [] },
+  testnet: { values: [...UP_TO_NODE, "client", "command/sdk", "chaos"], typesOnly: [] },
   "client/dashboard": { values: ["types", "crypto", "client"], typesOnly: [] },
   modules: { values: [...UP_TO_NODE, "command/sdk", "chaos", "simulator", "testnet"], typesOnly: [] },
   integrations: { values: ["types", "crypto", "client", "command", "node", "command/sdk", "testnet"], typesOnly: [] },

@@ -9,6 +9,7 @@ import { parseScenario } from "../../chaos/scenario/schema.ts";
 import { seedWithVersions } from "../../chaos/scenario/versions.ts";
 import { createStream, type Stream } from "../../chaos/trace/streams.ts";
 import { assert } from "../../types/assert.ts";
+import { consortium } from "../../types/modules/consortium.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
 import { revision as revisionModule } from "../../types/modules/revision.ts";
 
@@ -40,8 +41,8 @@ const KINDS: readonly Kind[] = [
 const EARLIER_VERSIONS: Readonly<Record<number, Readonly<Record<string, number>>>> = { 2: { custody: 2 } };
 
 const RUN_MS = 12_000;
-/** Scenarios have keys of their own for the first two, and the third is for tests. */
-const NOT_SAMPLED: readonly string[] = [revisionModule.name, fastFinality.name, lockers1.name];
+/** Scenarios have keys of their own for the first two, the third is for tests, and a consortium has no money for the others. */
+const NOT_SAMPLED: readonly string[] = [revisionModule.name, fastFinality.name, lockers1.name, consortium.name];
 
 /** The modules that seeds draw from, with those that have a legacy placement. */
 export const combinedModulesOf = (modules: readonly SimulatedModule[]): readonly SimulatedModule[] =>

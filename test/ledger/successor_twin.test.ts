@@ -28,7 +28,10 @@ import { MODULES } from "../support/modules.ts";
 import { createFixture, modules } from "../support/simulator.ts";
 
 const BLOCKS = 12;
-const declared = declaredOf(modules).filter(({ state }) => MODULES.findLast(({ api }) => api.id === state.api.id)?.api === state.api);
+// A consortium has no money, which the others need.
+const declared = declaredOf(modules)
+  .filter(({ state }) => state.api.name !== "consortium")
+  .filter(({ state }) => MODULES.findLast(({ api }) => api.id === state.api.id)?.api === state.api);
 const plan = withChosen(scenario("everything", { seed: 3, builders: [{}] }).build(), {
   modules,
   chosen: declared.map(({ state }) => state.api.name),

@@ -65,7 +65,7 @@ function describeAccess({ url, dashboard, chainId, builderUrls, applicationModul
   return [
     addresses,
     "",
-    `Accounts 0 to ${TESTNET_ACCOUNTS - 1}, each funded with ${amounts.join(", ")}`,
+    funds.length === 0 ? "The members' accounts" : `Accounts 0 to ${TESTNET_ACCOUNTS - 1}, each funded with ${amounts.join(", ")}`,
     ...accounts.map(({ id }, index) => `  (${index}) ${id}`),
     "Private keys (seeds). WARNING: they are public, so never use them on a real network",
     ...accounts.map(({ seed }, index) => `  (${index}) ${seed}`),

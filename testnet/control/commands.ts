@@ -40,6 +40,8 @@ export type LiveCommand =
   | { readonly type: "add" }
   /** A second process with this validator's key joins. */
   | { readonly type: "twin"; readonly validator: number }
+  /** The members of a consortium vote on this node. */
+  | { readonly type: "admit" | "remove"; readonly validator: number }
   /** The words of a command that names a signer, or a node by its role (TN43). */
   | { readonly type: "named"; readonly words: readonly string[] }
   | ConnectionCommand
@@ -92,7 +94,7 @@ const commandSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("status") }),
   z.strictObject({ type: z.literal("add") }),
   z.strictObject({ type: z.literal("named"), words: z.array(z.string().max(500)).max(8) }),
-  z.strictObject({ type: z.literal("twin"), validator: z.int().min(0) }),
+  z.strictObject({ type: z.enum(["twin", "admit", "remove"]), validator: z.int().min(0) }),
   z.strictObject({
     type: z.literal("fault"),
     slot: z.string().min(1).max(1_000),

@@ -11,8 +11,10 @@ import { CommandFailure } from "../../command/failure.ts";
 import { mayPublish, publishAddress } from "../../command/testnet_registry.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
+import { consortium } from "../../types/modules/consortium.ts";
 import { statusRoute } from "../../types/rpc/status.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { createFaucet, type Faucet } from "../dashboard/faucet.ts";
@@ -79,7 +81,7 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
     const dashboard = await kept.openDashboard({
       ports,
       started: started.promise.then(() => undefined),
-      faucet: plan.application === "ledger" ? faucet : undefined,
+      faucet: plan.application === "ledger" && plan.moduleName !== consortium.name ? faucet : undefined,
       lend: () => idleAccounts.pop(),
       accounts: () => access?.accounts,
     });
@@ -149,18 +151,20 @@ function faucetOf({ issuer, genesis, deferred = [] }: NetworkFiles, rpc: Rpc): F
 }
 
 async function accessOf(
-  { genesis, devAccounts = [], deferred = [], directory }: NetworkFiles,
+  { genesis, devAccounts = [], deferred = [], directory, validators }: NetworkFiles,
   addresses: Pick<TestnetAccess, "url" | "dashboard" | "builderUrls">,
 ): Promise<TestnetAccess> {
   const common = { ...addresses, chainId: chainIdOf(genesis), accountsPath: join(directory, "accounts.json") };
   if (genesis.application === "null") return { ...common, accounts: [], funds: [] };
+  const shown = (count: number) => devAccounts.slice(0, count).map(({ account, seed }) => ({ id: account, seed: toHex(seed) }));
+  if (isConsortium(genesis)) return { ...common, accounts: shown(validators.length), funds: [] };
   const catalog = await fetchAssetCatalog(createRpc({ baseUrl: addresses.url, deadlineMs: REQUEST_DEADLINE_MS }).call);
   if (!catalog.ok) throw new CommandFailure("environment", `${addresses.url} does not list its assets (${catalog.failure.type})`);
   const amountOf = (asset: number): bigint =>
     [...genesis.balances, ...deferred].find((each) => each.asset === asset && each.account === devAccounts[0]?.account)?.amount ?? 0n;
   return {
     ...common,
-    accounts: devAccounts.slice(0, ACCOUNTS_SHOWN).map(({ account, seed }) => ({ id: account, seed: toHex(seed) })),
+    accounts: shown(ACCOUNTS_SHOWN),
     funds: catalog.value.assets
       .filter(({ asset }) => genesis.assets.some((each) => each.asset === asset))
       .map(({ asset, symbol, decimals }) => ({ asset, symbol, amount: formatUnits(amountOf(asset), decimals) })),

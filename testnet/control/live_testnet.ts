@@ -7,6 +7,7 @@ import { CommandFailure } from "../../command/failure.ts";
 import type { FinalityChoice } from "../../command/finality_option.ts";
 import type { RevisionChoice } from "../../command/revision_option.ts";
 import { type RuntimeChoice, runtimeOf } from "../../command/runtimes.ts";
+import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { assert } from "../../types/assert.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
@@ -50,6 +51,7 @@ export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, Signe
   /** Builders that the testnet starts and registers. A chaos scenario has its own. */
   readonly builders?: number;
   readonly builderFile?: string | undefined;
+  readonly candidates?: number | undefined;
   /** Runs the development chain (TN20). */
   readonly isDevChain?: boolean;
   /** Whether each validator is closed, and has a full node for its clients (TN45). */
@@ -186,7 +188,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     const files = await (options.isClosed === true ? guests.startClosed(builders, cluster.start) : cluster.start());
     networkFiles = files;
     await signers?.start(cluster);
-    if (chaos?.chain === undefined) await prepareLoad(files);
+    if (chaos?.chain === undefined && !isConsortium(files.genesis)) await prepareLoad(files);
     // Blocks of the load would take the cores from the DKG, for which the user waits.
     const awaitsKey = options.isDevChain === true && files.genesis.parameters.sealingSuite !== SEALING_SUITES.none;
     if (!awaitsKey) startLoad();
@@ -265,8 +267,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
           done: `the store of validator ${validator} is ${DAMAGE_WORDS[damage.type]}; "restart ${validator}" shows what comes of it`,
         };
       }
+      case "admit":
+      case "remove":
+        return { done: await (await import("./membership.ts")).changeMembers(command, networkFiles, cluster.serving()) };
       case "load":
         if (chaos?.chain !== undefined) throw new CommandFailure("usage", "the clients of a scenario are its own");
+        if (networkFiles && isConsortium(networkFiles.genesis)) throw new CommandFailure("usage", "only its members write to a consortium");
         loadPerSecond = command.perSecond;
         load?.pace(loadPerSecond);
         return { done: loadPerSecond === 0 ? "no more transactions" : `${loadPerSecond} transactions/s from now on` };
@@ -275,6 +281,11 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       default:
         return command satisfies never;
     }
+  }
+
+  function conclude(untilMs: number): ReturnType<LiveTestnet["conclude"]> {
+    const mayLag = (validator: number): boolean => faults.isByzantine(validator) || chaos?.exempt?.includes(validator) === true;
+    return concludeTestnet({ cluster, monitor, load, mayLag, untilMs: runningMs() + untilMs - nowMs(), nowMs: runningMs });
   }
 
   return {
@@ -302,10 +313,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     },
     countConnections: async (label) => connections?.count(label) ?? 0,
     isBroken: () => monitor.agreement.divergences.length > 0,
-    conclude(untilMs) {
-      const mayLag = (validator: number): boolean => faults.isByzantine(validator) || chaos?.exempt?.includes(validator) === true;
-      return concludeTestnet({ cluster, monitor, load, mayLag, untilMs: runningMs() + untilMs - nowMs(), nowMs: runningMs });
-    },
+    conclude,
     ...workloadOf(modules),
     async stop(beforeRemoval) {
       shutdown.abort();
@@ -365,6 +373,7 @@ function processOptionsOf(options: LiveOptions, directory: ClusterOptions["direc
     finality,
     revision,
     regions: options.regions,
+    candidates: options.candidates,
     builderFile: options.builderFile,
     devName: isDevChain === true ? name : undefined,
     mixesThreads: options.chaos !== undefined,

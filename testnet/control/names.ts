@@ -8,7 +8,7 @@ export const EXPORT = "export";
 export const WORKLOADS = "workloads";
 
 /** The commands for a running testnet that are no faults. */
-export const NAMES = ["up", "status", "logs", "resume", "load", "down", "backup", "heal", "add", "twin"] as const;
+export const NAMES = ["up", "status", "logs", "resume", "load", "down", "backup", "heal", "add", "twin", "admit", "remove"] as const;
 
 export const isLiveCommand = (word = ""): boolean => NAMES.some((name) => name === word) || faultNameOf(word) !== undefined;
 

@@ -7,6 +7,7 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../co
 import { OWN_RUNTIME, type RuntimeChoice } from "../../command/runtimes.ts";
 import { BUILDER_OPTION } from "../../node/builder/file_option.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
+import { consortium } from "../../types/modules/consortium.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
@@ -38,6 +39,7 @@ export interface HostPlan
   /** Undefined for the default port, or a nearby one if that is taken. */
   readonly port: number | undefined;
   readonly validators: number;
+  readonly candidates?: number;
   readonly builders: number;
   readonly builderFile?: string;
   readonly load: number;
@@ -65,6 +67,7 @@ export const UP_OPTIONS = {
     about: "the port of the RPC, the dashboard and the faucet; 0 for any free one (default: SEALSTONE_PORT or 8080, or the next free one)",
   },
   validators: { type: "string", value: "N", about: `the number of validators, 1 to ${TESTNET_VALIDATORS_MAX} (default: 4)` },
+  candidates: { type: "string", value: "N", about: "with --module consortium: further nodes, which `admit` makes members (default: 0)" },
   ...CLUSTERS_OPTION,
   ...CLOSED_OPTION,
   ...REGIONS_OPTION,
@@ -113,7 +116,9 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
   const builders = buildersOf(values);
   if (builders.builders > 0 && choice.application === "null")
     throw usageFailure("--builders needs --application ledger: the null application has no bonds to bid with");
-  const validators = integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 });
+  const founders = integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 });
+  const candidates = candidatesOf(values, TESTNET_VALIDATORS_MAX - founders);
+  const validators = founders + candidates;
   const isPlain =
     workload.modulePlans.length === 0 && (values.module ?? values.venue) === undefined && choice.applicationFile === undefined;
   return {
@@ -124,6 +129,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     name: values.name ?? DEFAULT_NAME,
     port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: portMax, fallback: 0 }),
     validators,
+    ...(candidates > 0 && { candidates }),
     ...regionsOf(values, values.venue === undefined ? validators : undefined),
     ...builders,
     load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: isPlain ? DEFAULT_LOAD : 0 }),
@@ -137,4 +143,17 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     moduleName: activatedOf(modules, { moduleName: values.module, application: choice.application }).at(-1)?.name,
     parameters: givenParametersOf(values, choice),
   };
+}
+
+const NEEDS_MONEY = ["venue", "custody", "builders", "builder", "workload", "load", "clusters", "no-receipts"] as const;
+
+/** Throws CommandFailure "usage", also for an option that a consortium cannot have. */
+function candidatesOf(values: OptionValues<typeof UP_OPTIONS>, max: number): number {
+  if (values.module !== consortium.name) {
+    if (values.candidates === undefined) return 0;
+    throw usageFailure("--candidates needs --module consortium");
+  }
+  const unfit = NEEDS_MONEY.find((name) => values[name] !== undefined && values[name] !== "0");
+  if (unfit !== undefined) throw usageFailure(`--${unfit} does not go with a consortium`);
+  return integerOf(values.candidates, { name: "--candidates", min: 0, max, fallback: 0 });
 }

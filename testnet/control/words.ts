@@ -52,7 +52,9 @@ export function commandOf(words: readonly string[], { validators, kinds, resumes
       requireWords(name, rest, 1, `${name} 2`);
       return { type: "process", act: name, validator: validatorOf(first, validators) };
     case "twin":
-      requireWords(name, rest, 1, "twin 3");
+    case "admit":
+    case "remove":
+      requireWords(name, rest, 1, `${name} 3`);
       return { type: name, validator: validatorOf(first, validators) };
     case "load":
       requireWords(name, rest, 1, "load 500");

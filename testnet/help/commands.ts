@@ -57,6 +57,16 @@ const COMMANDS: Readonly<Record<CommandName, CommandHelp>> = {
     details: "The fault rollback restores this copy.",
   },
   add: { about: "add a full node", details: "It follows the chain and signs nothing." },
+  admit: {
+    words: ["VALIDATOR", "4"],
+    about: "let a consortium's members vote a candidate in",
+    details: "It needs `up --module consortium --candidates 1`, and returns when the node is a validator.",
+  },
+  remove: {
+    words: ["VALIDATOR", "0"],
+    about: "let a consortium's members vote one of them out",
+    details: "The member can no longer write. Its process goes on running.",
+  },
   twin: {
     words: ["VALIDATOR", "3"],
     about: "start a second process with a validator's key",

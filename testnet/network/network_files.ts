@@ -12,6 +12,7 @@ import type { RevisionChoice } from "../../command/revision_option.ts";
 import { DEV_GENESIS_TIME_MS } from "../../command/testnet_registry.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { KEY_FILE_COST_MIN, type ValidatorKeys } from "../../crypto/key_file.ts";
+import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
 import { hasDefaultMarkets } from "../../node/config/default_markets.ts";
@@ -39,6 +40,8 @@ import { FIRST_NONCE, type FundedAccount } from "../load/transactions.ts";
 import type { SignaturesChoice } from "../options/signatures_option.ts";
 import type { Route } from "../proxy/connections.ts";
 import { writeRoster } from "../trace/roster.ts";
+import { accountsJson, membersJson } from "./accounts_file.ts";
+import { activatesConsortium, asConsortium, onlyWithUp } from "./consortium.ts";
 import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, withTestnetSymbols } from "./dev_chain.ts";
 import { loopbackAddressOf, loopbackHost, usesIpv6 } from "./loopback.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
@@ -141,6 +144,8 @@ export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionC
   readonly chain?: GivenChain | undefined;
   readonly venue?: VenueChain | undefined;
   readonly amendGenesis?: ((genesis: Genesis) => Promise<Genesis>) | undefined;
+  /** OG8: so many of the last validators are no founders of the consortium. */
+  readonly candidates?: number | undefined;
   /** Makes it the development chain of the testnet with this name. */
   readonly devName?: string | undefined;
 }
@@ -161,7 +166,10 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     ed25519Seed,
     nodeSeed: nextSeed(),
   });
-  const keys = Array.from({ length: plan.validators }, (_, index) => keysOf((plan.chain?.members ?? plan.chain)?.seeds?.[index]));
+  const isDevConsortium = plan.chain === undefined && activatesConsortium(plan.activated);
+  if (isDevConsortium && plan.devName === undefined) throw onlyWithUp();
+  const seeds = isDevConsortium ? devAccounts.map(({ seed }) => seed) : (plan.chain?.members ?? plan.chain)?.seeds;
+  const keys = Array.from({ length: plan.validators }, (_, index) => keysOf(seeds?.[index]));
   const builderKeys = Array.from({ length: plan.builders }, (_, index) => keysOf(plan.chain?.builders[index]?.seed));
   assert(issuer !== undefined, "the first derived account is the issuer");
   const chosen = { given: plan.chain?.builders, builderFile: plan.builderFile };
@@ -170,17 +178,19 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   const modules = typeof plan.plan === "function" ? await plan.plan(operatorOf({ devAccounts, issuer }).account) : plan.plan;
   const owners = { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts };
   const application = plan.applicationFile === undefined ? undefined : (await loadApplication(plan.applicationFile)).api;
-  const funded = genesisOf({ ...plan, plan: modules, hasMarkets: hasOwnMarkets(plan, application) }, owners);
+  const plain = genesisOf({ ...plan, plan: modules, hasMarkets: hasOwnMarkets(plan, application) }, owners);
+  const funded = isDevConsortium ? asConsortium({ ...plain, plan: modules }, plan.candidates) : plain;
   const genesis = withPlannedRevision((await plan.amendGenesis?.(funded)) ?? funded, plan, application);
   const kept = new Set(genesis.balances);
   const validators = keys.map((_, index) => validatorFilesOf(directory, index));
   const owned = [...keys.map((key, index) => [`v${index}`, key] as const), ...builderKeys.map((key, index) => [`b${index}`, key] as const)];
   await Promise.all(owned.map(([name]) => mkdir(join(directory, name, "data"), { recursive: true, mode: 0o700 })));
   const accountsPath = join(directory, "accounts.json");
+  const accountsFile = isConsortium(genesis) ? membersJson(keys) : accountsJson(issuer, [...devAccounts, ...accounts]);
   await Promise.all([
     plan.venue?.writeFiles(directory),
     writeGenesis(join(directory, "genesis.json"), genesis),
-    writeFile(accountsPath, accountsJson(issuer, [...devAccounts, ...accounts]), { mode: 0o600 }),
+    writeFile(accountsPath, accountsFile, { mode: 0o600 }),
     ...owned.map(([name, key]) => writeKeyFile(join(directory, name, "keys.json"), key, TESTNET_PASSPHRASE, { cost: KEY_FILE_COST_MIN })),
   ]);
   if (plan.chain !== undefined) await writeScenarioFiles(directory, plan.chain, [...validators, ...builders]);
@@ -199,12 +209,8 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
     signatures,
     route,
   };
-  await writeConfigurations({
-    ...files,
-    forecastStepMs: plan.forecastStepMs,
-    shardWorkers: plan.shardWorkers,
-    roundTripMs: plan.roundTripMs,
-  });
+  const { forecastStepMs, shardWorkers, roundTripMs } = plan;
+  await writeConfigurations({ ...files, forecastStepMs, shardWorkers, roundTripMs });
   return files;
 }
 
@@ -386,12 +392,6 @@ function withPlannedRevision(genesis: Genesis, plan: NetworkPlan, application: M
     fallback: isWithoutResults ? 0 : LATEST_REVISION,
     application,
   });
-}
-
-export function accountsJson(issuer: FundedAccount, accounts: readonly FundedAccount[]): string {
-  const row = ({ account, seed }: FundedAccount) => ({ account, seed: toHex(seed) });
-  const funded = { asset: FEE_ASSET, amount: PREFUNDED_AMOUNT.toString(), accounts: accounts.map(row) };
-  return `${JSON.stringify({ issuer: row(issuer), ...funded }, undefined, 2)}\n`;
 }
 
 export type ApplicationName = "ledger" | "null";

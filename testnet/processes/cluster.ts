@@ -92,6 +92,7 @@ export interface ClusterOptions extends Layout, SignaturesChoice, FinalityChoice
   readonly parameters?: GivenParameters | undefined;
   /** Makes it the development chain of the testnet with this name. */
   readonly devName?: string | undefined;
+  readonly candidates?: NetworkPlan["candidates"];
   readonly accounts: number;
   /** Whether the state root covers the results of transactions. Defaults to false. */
   readonly receipts?: boolean | undefined;
@@ -211,6 +212,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       venue: options.venue,
       amendGenesis: options.amendGenesis,
       devName: options.devName,
+      candidates: options.candidates,
       plan,
       route: options.route,
       bls,

@@ -30,8 +30,9 @@ import type { TraceReader } from "../trace/trace_reader.ts";
 import { ED25519 } from "./chain.ts";
 import { consistencySuiteOf } from "./consistency/workload.ts";
 import type { MemberNodes } from "./member_nodes.ts";
-import { clientAccountsOf } from "./recorded/accounts.ts";
+import { clientAccountsOf, memberAccountsOf } from "./recorded/accounts.ts";
 import { createRecordedClients, type RecordedClients } from "./recorded/clients.ts";
+import { withWriters } from "./recorded/consortium.ts";
 import type { ClientSuite, ScenarioCluster } from "./recorded/suite.ts";
 import { createBundleWorkload } from "./searchers.ts";
 import { createSubmitter } from "./submitter.ts";
@@ -250,9 +251,23 @@ function createReaders(workload: Workload, options: ClientsOptions, isHealed: ()
   const nodes = { chainId: chainIdOf(genesis), urls: () => serving().map(({ rpc }) => rpc), signal: ending.signal, report, noteSubmitted };
   const onError = (error: unknown): undefined => void report(`A reader failed: ${messageOf(error)}`);
   const { suite = consistencySuiteOf({ scenario, serving, noteSubmitted }), urls = [], builderUrls = [] } = options.outside ?? {};
-  const cluster = { urls, builderUrls, chainId: nodes.chainId, accounts: clientAccountsOf(scenario), signal: ending.signal };
+  const cluster = {
+    urls,
+    builderUrls,
+    chainId: nodes.chainId,
+    accounts: clientAccountsOf(scenario),
+    members: memberAccountsOf(scenario),
+    signal: ending.signal,
+  };
   const recorded =
-    suite && createRecordedClients(suite, { cluster, serving, isHealed, seed: scenario.seed, settleMsMax: scenario.phases.settleMsMax });
+    suite &&
+    createRecordedClients(withWriters(suite, scenario, serving), {
+      cluster,
+      serving,
+      isHealed,
+      seed: scenario.seed,
+      settleMsMax: scenario.phases.settleMsMax,
+    });
   return {
     violations,
     start() {

@@ -1,11 +1,12 @@
 /** The routes of declared modules, derived from their declarations. Node, client and gateway all use them. */
 
 import type { ChainId, Height, TimestampMs, TransactionHash } from "../ids.ts";
-import { VALIDATORS_MAX } from "../limits.ts";
+import { TRANSACTION_OPERATIONS_MAX, VALIDATORS_MAX } from "../limits.ts";
 import type { Fields, Layout, ModuleApi, QueryApi, TableApi } from "../modules/declaration.ts";
 import { declarationSchema } from "../modules/declaration_json.ts";
 import { LEGACY_ID_MAX, MODULE_ID_MAX, PLAN_MODULES_MAX } from "../modules/limits.ts";
 import { type Infer, t } from "../schema/index.ts";
+import { OPERATION_BYTES } from "../transactions/transaction.ts";
 import { defineRoute, parameter } from "./route.ts";
 import { fast, HEIGHT_MAX } from "./values.ts";
 
@@ -160,6 +161,17 @@ export function queryRouteOf({ name }: Pick<ModuleApi, "name">, query: QueryApi,
       busy: "queries have used up their share of the node's time",
     },
     response: t.object({ height: stateHeight, output: t.nullable(t.object(query.output)).describe("Null: the query found nothing.") }),
+  });
+}
+
+export function encodeRouteOf({ name }: Pick<ModuleApi, "name">, operation: Layout) {
+  return defineRoute({
+    method: "POST",
+    path: `/v1/modules/${name}/operations/${operation.name}/encode`,
+    summary: `The slots of ${name}.${operation.name} with this input, for a transaction. Nothing is submitted`,
+    body: { "application/json": operation.schema.jsonSchema },
+    errors: { ...inactive, tooLarge: "the body exceeds its limit" },
+    response: t.object({ slots: t.hex(TRANSACTION_OPERATIONS_MAX * OPERATION_BYTES).describe("One or more slots of 64 bytes.") }),
   });
 }
 

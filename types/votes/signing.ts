@@ -59,6 +59,7 @@ export const TAGS = {
   viewKey: tag("sls/view-key/1"),
   rollupReceipt: tag("sls/sequenced/1"),
   keyChange: tag("sls/rekey/1"),
+  writerConsent: tag("sls/writer/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */

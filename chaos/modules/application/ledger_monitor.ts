@@ -51,7 +51,7 @@ export class LedgerMonitor {
         .filter(({ module }) => module === active.api.id)
         .map(({ event, payload }) => ({ name: layouts[event]?.name as string, fields: layouts[event]?.decode(payload, 0) as Values }));
       const operations = ownOperationsOf(active, { ledger: this.#ledger, block, result });
-      this.#record(active.api, operations);
+      this.#record(active, operations);
       return { monitor, own: { ...this.#blockOf(active, block.timeMs), operations, events } };
     });
     const before = this.#version;
@@ -70,8 +70,8 @@ export class LedgerMonitor {
     }
   }
 
-  #record(api: ModuleApi, operations: BlockChange["operations"]): void {
-    if (api !== this.#logged) this.log.follow(api);
+  #record({ api, parameters }: { readonly api: ModuleApi; readonly parameters: Values }, operations: BlockChange["operations"]): void {
+    if (api !== this.#logged) this.log.follow(api, parameters);
     this.#logged = api;
     for (const { operation, ...sent } of operations) this.log.add({ ...sent, api, layout: api.operations[operation] as Layout });
   }

@@ -1,5 +1,6 @@
 /** Finds member requests that the chain would accept although their owner would regret them. Works on the response of `GET /v1/members`. */
 
+import { usageFailure } from "../../../command/failure.ts";
 import { ACTIVE_VALIDATORS_MIN } from "../../../engine/replica/epochs/choose_set.ts";
 import { configSchema } from "../../../node/config/config.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -22,6 +23,16 @@ export const membersSchema = select(membersRoute.response, [
   { own: ["key", "store"] },
 ]);
 export type Members = Infer<typeof membersSchema>;
+type Standings = Pick<Members, "seats"> & { readonly members: readonly Omit<Members["members"][number], "offeredTo">[] };
+
+/** Finds a member by its id or a unique prefix. */
+export function memberNamed(name: string, { members }: Standings): AccountId {
+  const found = members.filter(({ member }) => member.startsWith(name.toLowerCase()));
+  const [only] = found;
+  if (only === undefined || found.length > 1)
+    throw usageFailure(`${name} names ${found.length === 0 ? "no member" : `${found.length} members`}; \`validator status\` lists them`);
+  return only.member as AccountId;
+}
 
 /** The member that this request of member `own` would remove from the validator set. */
 export function whoGoes(operation: MemberOperation, own: string, { members }: Members): string | undefined {
@@ -97,7 +108,7 @@ export function whyNoAddress(word: string): string | undefined {
 }
 
 /** E15 counts validators and does not know which are up. Undefined if the remaining live validators are a quorum, or the set does not shrink. */
-export function whyNeeded(going: string, { seats, members }: Members): string | undefined {
+export function whyNeeded(going: string, { seats, members }: Standings): string | undefined {
   const standingOf = (id: string) => members.find(({ member }) => member === id);
   const staying = seats.filter(({ member }) => member !== going && (standingOf(member)?.leavingMs ?? null) === null);
   if (staying.length < ACTIVE_VALIDATORS_MIN || !seats.some(({ member }) => member === going)) return undefined;

@@ -45,6 +45,7 @@ import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import { MEMBER_CODE_DESCRIPTIONS } from "../codes.ts";
 import {
   type Members,
+  memberNamed,
   memberOf,
   membersSchema,
   whoGoes,
@@ -229,15 +230,6 @@ function amountNamed(word: string): bigint {
 function addressNamed(word: string): string {
   refuseIf(whyNoAddress(word));
   return word;
-}
-
-/** Finds a member by its id or a unique prefix. */
-function memberNamed(name: string, { members }: Members): AccountId {
-  const found = members.filter(({ member }) => member.startsWith(name.toLowerCase()));
-  const [only] = found;
-  if (only === undefined || found.length > 1)
-    throw usageFailure(`${name} names ${found.length === 0 ? "no member" : `${found.length} members`}; \`status\` lists them`);
-  return only.member as AccountId;
 }
 
 /** The keys of this configuration, for the store that its node writes to. */

@@ -19,15 +19,18 @@ export function describeMembers(json: unknown): string | undefined {
   const status = statusSchema.read(json);
   if (status === undefined) return undefined;
   const { epoch, seats, next, members, own } = status;
+  const hasBonds = members.some(({ bond }) => bond > 0n);
   const rows = members.map((each) => [
     each.member.slice(0, ID_DIGITS),
     stateOf(each, status),
     String(each.admitting.length),
     String(each.expelling.length),
-    String(each.bond),
-    each.address === "" ? "-" : each.address,
+    ...(hasBonds ? [String(each.bond)] : []),
+    each.address === "" ? "-" : each.address.replace(/\/p2p\/[^/]*$/, ""),
   ]);
-  const table = formatTable([["Member", "State", "Votes to admit", "Votes to expel", "Bond", "Address"], ...rows], { right: [2, 3, 4] });
+  const table = formatTable([["Member", "State", "Votes to admit", "Votes to expel", ...(hasBonds ? ["Bond"] : []), "Address"], ...rows], {
+    right: hasBonds ? [2, 3, 4] : [2, 3],
+  });
   const heading = `Epoch ${epoch} has ${seats.length} validators${next === null ? "" : `, and the next one has ${next.seats.length}`}.`;
   if (own === null) return `${heading}\n\n${table}`;
   const role =

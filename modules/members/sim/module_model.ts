@@ -71,6 +71,7 @@ export function createMembersModel({ genesis, run, kernel }: ModelContext): Modu
       return receipts;
     },
     validators: () => epochs.present.set.validators,
+    members: () => members.table.members,
     rootParts() {
       if (!hasBegun) return {};
       // A chain that gets members later commits to their parameters and to the height of the switch (E38).

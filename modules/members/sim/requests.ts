@@ -17,7 +17,8 @@ export function readMemberRequest(bytes: Uint8Array, scenario: Scenario): Module
   if (decoded?.ok !== true) return undefined;
   const { request, signature } = decoded.value;
   const { operation: _, ...terms } = request;
-  return { payload: { ...terms, operations: [REQUEST] }, signature, message: memberRequestSigningBytes(request) };
+  const payload = { ...terms, operations: [REQUEST], isRequest: true };
+  return { payload, signature, message: memberRequestSigningBytes(request) };
 }
 
 export const RECEIPT_RULES: ReceiptRules = { owns: (each) => each === REQUEST, apply: () => undefined };

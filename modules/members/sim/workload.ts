@@ -13,6 +13,7 @@ import { PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
 import type { StoreId } from "../../../types/ids.ts";
 import { type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
+import { NOT_MEMBER } from "../../../types/modules/consortium.ts";
 import { REQUEST_GAS } from "../api.ts";
 
 /** An expiry height that no run reaches. */
@@ -61,8 +62,13 @@ function startOwners(context: WorkloadContext & { readonly keyChangeOf: KeyChang
     operation: MemberOperation,
     next: { readonly atUs: number; readonly onFinal?: (atUs: number) => void },
   ): void {
-    const onDone = ({ type, atUs }: Outcome): void =>
-      type === "final" ? next.onFinal?.(atUs) : ask(validator, operation, { ...next, atUs: atUs + AGAIN_US });
+    function onDone(outcome: Outcome): void {
+      if (outcome.type === "final") return next.onFinal?.(outcome.atUs);
+      // OG2: a consortium takes no request of a member that it has removed.
+      const isGoing = changes.some((change) => change.validator === validator && (change.type === "leave" || change.type === "expel"));
+      if (!(isGoing && outcome.type === "refused" && outcome.code === NOT_MEMBER.code))
+        ask(validator, operation, { ...next, atUs: outcome.atUs + AGAIN_US });
+    }
     simulatedClient.send({ client, ...signRequest(context, ownerOf(validator), operation), onDone }, next.atUs);
   }
 

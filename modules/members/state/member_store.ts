@@ -23,6 +23,7 @@ export class MemberStore implements CandidateTable {
   activation: EpochActivation | undefined;
   /** The engine keeps the set under the root. This copy is for those who sign upgrade plans (UP3) or answer an absence (E23). */
   validators: ValidatorSet | undefined;
+  settled: readonly Member[] = [];
   readonly #meta: MetaRecord;
   #byId = new Map<AccountId, Member>();
   #sets: readonly LiableSet[] = [];
@@ -93,6 +94,7 @@ export class MemberStore implements CandidateTable {
 
   /** Writes the hash of the table and the engine's epoch digest to the meta record. */
   write(epochDigest: Uint8Array): void {
+    this.settled = this.all;
     this.#root ??= sha256(this.encode());
     this.#meta.words.set(new Uint32Array(epochDigest.slice().buffer), META.epochs);
     this.#meta.words.set(new Uint32Array(this.#root.slice().buffer), META.members);
@@ -110,6 +112,7 @@ export class MemberStore implements CandidateTable {
     this.#slashRecords = decoded.value.convictions;
     this.#byId = new Map(decoded.value.members.map((member) => [member.id, member]));
     this.#forget();
+    this.settled = this.all;
     return true;
   }
 

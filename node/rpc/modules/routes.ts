@@ -11,6 +11,7 @@ import { badRequest, busy, failureResponse, moduleInactive, notFound, type RpcFa
 import { type MountedRoutes, type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 import { serveDeposits } from "./deposits.ts";
+import { encodeRoute } from "./encode.ts";
 import { serveGas } from "./gas.ts";
 import { upgradeRoutes } from "./upgrades.ts";
 
@@ -36,6 +37,7 @@ export function moduleRoutes(core: ModulesCore): MountedRoutes {
 const derivedRoutes = (served: Served): ServedRoute[] => [
   ...Object.values(served.api.tables).flatMap((table) => tableRoutes(served, table)),
   ...Object.values(served.api.queries).map((query) => queryRoute(served, query, undefined)),
+  ...Object.values(served.api.operations).map((operation) => encodeRoute(served.api, operation)),
   ...[undefined, ...Object.values(served.api.events)].map((event) => eventsRoute(served, event)),
 ];
 

@@ -25,7 +25,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Run validators",
     pages: [
-      ...inFolder("operate", "network closed-network install deploy node monitoring"),
+      ...inFolder("operate", "network consortium closed-network install deploy node monitoring"),
       ...inFolder("operate", "validators signer standby slashing"),
       ...inFolder("operate", "state-sync pruning restore new-chain"),
       ...inFolder("operate", "fast-finality shared-checks builder"),

@@ -23,6 +23,8 @@ export interface ScenarioCluster {
   readonly chainId: ChainId;
   /** 64 accounts with the assets 1 and 2, which the scenario's own load does not use. Fees are paid in asset 1. */
   readonly accounts: readonly FundedAccount[];
+  /** In a consortium: each node's own account, by index. `accounts[i]` is then a writer of founder i mod their number. */
+  readonly members: readonly FundedAccount[];
   /** Aborts when all clients have returned, or must return. */
   readonly signal: AbortSignal;
 }

@@ -1,0 +1,211 @@
+/** The files of a consortium (OG6): each organisation's keys, the file that founds it, and the configuration of each member's node. */
+
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import * as z from "zod";
+import { usageFailure } from "../../command/failure.ts";
+import { isLoopback } from "../../command/hosts.ts";
+import { candidateOf } from "../../command/sdk/consortium.ts";
+import { warn } from "../../command/sdk/outcome.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
+import { isConsortium } from "../../crypto/planned_consortium.ts";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import { whyNoAddress } from "../../modules/members/commands/hints.ts";
+import { HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
+import { chainName, genesisFileSchema, genesisOfJson, genesisToFile, validatorSchema } from "../../node/config/genesis_file.ts";
+import { genesisTemplateSchema } from "../../node/config/genesis_template.ts";
+import { describeIssues, readJsonFile } from "../../node/config/json_file.ts";
+import { keyFileText, newKeys, readKeyFile } from "../../node/config/key_store.ts";
+import { encodeModules, strict } from "../../node/config/named_modules.ts";
+import type { Passphrase } from "../../node/config/passphrase.ts";
+import { NO_NAMES } from "../../node/config/plan_names.ts";
+import { readTextFileSync } from "../../node/config/text_file.ts";
+import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
+import { codeOf } from "../../node/modules/application_code.ts";
+import { loadApplication } from "../../node/modules/application_file.ts";
+import { createGenesis, publicPartOf } from "../../node/operator/new_genesis.ts";
+import { peerIdOfSeed } from "../../p2p/transport/peer_id.ts";
+import { writeFiles } from "../../testnet/export/deployment.ts";
+import { jsonText } from "../../testnet/export/parts.ts";
+import { toHex } from "../../types/bytes.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import { CONSORTIUM_MEMBERS, consortium, withoutMoney } from "../../types/modules/consortium.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { foundingModulesOf } from "../founding_modules.ts";
+
+export interface FoundingOptions {
+  readonly application: string;
+  /** As JSON. */
+  readonly parameters?: unknown;
+  readonly name?: string | undefined;
+  readonly sealed?: boolean | undefined;
+}
+
+/** What founds the consortium. It holds no secret. `addresses` are the founders', in the order of the genesis. */
+export interface Charter {
+  readonly genesis: Genesis;
+  readonly addresses: readonly string[];
+}
+
+export const RPC_PORT_DEFAULT = 8080;
+const PEER_PORT_DEFAULT = 4001;
+const LOCAL_MEMBERS = 4;
+
+const address = z.string().refine((text) => text !== "" && whyNoAddress(text) === undefined, { error: "must be a node's address" });
+const memberSchema = strict({ address, keys: validatorSchema });
+const charterSchema = strict({ genesis: genesisFileSchema, addresses: z.array(address) });
+
+/** Writes `keys.json`, and `member.json` for the others. Returns the member's id. */
+export async function writeMemberKeys(
+  directory: string,
+  {
+    passphrase,
+    cost = KEY_FILE_COST_DEFAULT,
+    ...given
+  }: { readonly address: string; readonly passphrase: string | Passphrase; readonly cost?: number },
+): Promise<string> {
+  const keys = newKeys((await loadBlsBackend()).suite);
+  // OG9: closed nodes know a member by this id while it is no validator.
+  const own = `${given.address}/p2p/${peerIdOfSeed(keys.nodeSeed)}`;
+  const mistake = /\/tcp\/\d+$/.test(given.address) ? whyNoAddress(own) : `"${given.address}" is not like /dns/node.example/tcp/4001`;
+  if (mistake !== undefined) throw usageFailure(`--address: ${mistake}`);
+  const member = { address: own, keys: await publicPartOf(keys, 1) };
+  writeNew(directory, [
+    { path: "keys.json", text: await keyFileText(keys, passphrase, { cost }), isSecret: true },
+    { path: "member.json", text: jsonText(member) },
+  ]);
+  return member.keys.ed25519PublicKey;
+}
+
+/** Throws CommandFailure "usage". */
+export async function foundConsortium(memberFiles: readonly string[], options: FoundingOptions): Promise<Charter> {
+  const { application: applicationFile, parameters = {}, name = "consortium", sealed = false } = options;
+  const [nameError] = chainName.safeParse(name).error?.issues ?? [];
+  if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
+  const members = await Promise.all(memberFiles.map((file) => readJsonFile(file, "member", memberSchema, warn)));
+  const repeated = members.findIndex(
+    ({ keys }, at) => members.findIndex((each) => each.keys.ed25519PublicKey === keys.ed25519PublicKey) < at,
+  );
+  if (repeated >= 0) throw usageFailure(`${memberFiles[repeated]} has the keys of an earlier file; each organisation makes its own`);
+  const application = await loadApplication(applicationFile);
+  const { api } = application;
+  if (api.id === consortium.id || api.name === consortium.name)
+    throw usageFailure(`a consortium needs the module id ${consortium.id} and the name "${consortium.name}"; give your application others`);
+  const { planned, mistakes } = encodeModules([{ name: api.name, parameters }], { modules: [{ api }], names: NO_NAMES });
+  const issues = mistakes.map(({ path, message }) => ({ path: path.slice(2), message }));
+  if (issues.length > 0) throw usageFailure(`--parameters of ${api.name}, a JSON object:\n${describeIssues({ issues }).join("\n")}`);
+  const sealingSuite = sealed ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none;
+  const { modules: _, ...plain } = genesisTemplateSchema.parse({ parameters: { sealingSuite } });
+  const modules = [plannedModuleOf(consortium, codeOf(application)), ...planned].sort((left, right) => left.id - right.id);
+  const genesis = await createGenesis({
+    name,
+    template: withoutMoney({ ...plain, members: CONSORTIUM_MEMBERS, plan: { name: api.name, sequence: 0, height: 0, modules } }),
+    validators: members.map(({ keys }) => ({ ...keys, weight: 1 })),
+    modules: await foundingModulesOf(undefined, applicationFile, []),
+    applicationFile,
+  });
+  return { genesis: { ...genesis, private: true }, addresses: members.map((member) => member.address) };
+}
+
+export const charterText = ({ genesis, addresses }: Charter): string => jsonText({ addresses, genesis: genesisToFile(genesis) });
+
+export async function readCharter(path: string): Promise<Charter> {
+  const { addresses, genesis: json } = await readJsonFile(path, "consortium", charterSchema, warn);
+  const genesis = genesisOfJson(json, path);
+  if (!isConsortium(genesis) || addresses.length !== genesis.validators.length)
+    throw usageFailure(`${path} was not written by \`sealstone consortium found\`, or has been changed since`);
+  // The chain id does not cover this mark, so whoever passes the file on could remove it.
+  return { genesis: { ...genesis, private: true }, addresses };
+}
+
+/** Writes `genesis.json` and `config.json` beside the member's keys, and `request.json` unless it is a founder. Only that needs the
+ *  passphrase. */
+export async function writeMemberConfig(
+  directory: string,
+  { genesis, addresses }: Charter,
+  { rpcPort, passphrase }: { readonly rpcPort: number; readonly passphrase: () => Promise<string | Passphrase> },
+): Promise<{ readonly id: string; readonly isFounder: boolean }> {
+  const own = await readJsonFile(join(directory, "member.json"), "member", memberSchema, warn);
+  const id = own.keys.ed25519PublicKey;
+  const index = genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === id);
+  const config = {
+    genesis: "genesis.json",
+    keyFile: "keys.json",
+    dataDirectory: "data",
+    listen: [listenAddressOf(own.address)],
+    peers: addresses.flatMap((each, validator) => (validator === index ? [] : { validator, addresses: [each] })),
+    rpc: { port: rpcPort },
+    history: HISTORY_GB_DEFAULT,
+  };
+  const files = [
+    { path: "genesis.json", text: jsonText(genesisToFile(genesis)) },
+    { path: "config.json", text: jsonText(config) },
+  ];
+  if (index < 0) {
+    const keys = await readKeyFile(join(directory, "keys.json"), await passphrase(), warn);
+    const { bytes } = await candidateOf(keys, { chainId: chainIdOf(genesis), address: own.address });
+    files.push({ path: "request.json", text: jsonText({ request: toHex(bytes) }) });
+  }
+  writeNew(directory, files);
+  return { id, isFounder: index >= 0 };
+}
+
+/** Four members on this machine, in the folders `member0` to `member3`. Each has its passphrase in a file. */
+export async function writeLocalConsortium(
+  directory: string,
+  options: FoundingOptions & { readonly port?: number | undefined },
+): Promise<Charter> {
+  const { port } = options;
+  // A mistake in the application or its parameters must leave nothing behind, so the keys wait in a folder of their own.
+  const scratch = mkdtempSync(join(tmpdir(), "sealstone-consortium-"));
+  try {
+    const staged = Array.from({ length: LOCAL_MEMBERS }, (_, index) => join(scratch, `member${index}`));
+    for (const [index, folder] of staged.entries()) {
+      const passphrase = toHex(randomBytes(32));
+      // A random passphrase needs no stretching.
+      await writeMemberKeys(folder, {
+        address: `/ip4/127.0.0.1/tcp/${(port ?? PEER_PORT_DEFAULT) + index}`,
+        passphrase,
+        cost: KEY_FILE_COST_MIN,
+      });
+      writeNew(folder, [{ path: "passphrase", text: `${passphrase}\n`, isSecret: true }]);
+    }
+    const charter = await foundConsortium(
+      staged.map((folder) => join(folder, "member.json")),
+      options,
+    );
+    for (const [index, folder] of staged.entries()) {
+      const rpcPort = (port === undefined ? RPC_PORT_DEFAULT : port + LOCAL_MEMBERS) + index;
+      await writeMemberConfig(folder, charter, { rpcPort, passphrase: async () => "" });
+    }
+    const files = staged.flatMap((folder, index) =>
+      readdirSync(folder).map((name) => ({
+        path: `member${index}/${name}`,
+        text: readTextFileSync(join(folder, name), "file"),
+        ...(["keys.json", "passphrase"].includes(name) && { isSecret: true as const }),
+      })),
+    );
+    writeNew(directory, [...files, { path: "consortium.json", text: charterText(charter) }]);
+    return charter;
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+/** A node that is reached at a name or through NAT cannot bind that address. */
+function listenAddressOf(own: string): string {
+  const [, family, host = "", , port] = own.split("/");
+  const isIpv6 = family === "ip6" || family === "dns6";
+  const isLocal = family?.startsWith("ip") === true && isLoopback(host);
+  return `/${isIpv6 ? "ip6" : "ip4"}/${isLocal ? host : isIpv6 ? "::" : "0.0.0.0"}/tcp/${port}`;
+}
+
+/** Writes all files or none. */
+function writeNew(directory: string, files: Parameters<typeof writeFiles>[1]): void {
+  const present = files.find(({ path }) => existsSync(join(directory, path)));
+  if (present !== undefined) throw usageFailure(`${join(directory, present.path)} exists, and is never replaced; choose another folder`);
+  writeFiles(directory, files, 0o700);
+}

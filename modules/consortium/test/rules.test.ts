@@ -1,0 +1,148 @@
+/** Who may send what in a consortium, on the real ledger with hand-made epochs. */
+
+import t from "tap";
+import { slotsOf } from "../../../chaos/modules/slots.ts";
+import { operation } from "../../../chaos/workload/sending.ts";
+import { chainIdOf } from "../../../crypto/hashes.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { findGenesisError } from "../../../ledger/genesis_state.ts";
+import { createLedger } from "../../../ledger/ledger.ts";
+import { TestConsortium } from "../../../ledger/modules/test_consortium.ts";
+import { accountAt, NO_DEPOSITS, Run, revisionBeside } from "../../../ledger/modules/test_run.ts";
+import { genesisFileSchema, genesisOfJson, genesisToFile } from "../../../node/config/genesis_file.ts";
+import { STATES } from "../../../test/support/modules.ts";
+import { ANY_STORE } from "../../../types/members/members.ts";
+import { planOperations } from "../../../types/modules/upgrade_plan.ts";
+import { buildTransaction } from "../../../types/transactions/transaction.ts";
+import { consortium, INVITATIONS_MAX } from "../api.ts";
+import { state } from "../state/index.ts";
+
+const [A, B, C, D, E, WRITER] = Array.from({ length: 6 }, (_, index) => accountAt(index));
+const OWN = [STATES.find(({ api }) => api.name === "members"), state];
+const CONSENT = new Uint8Array(64);
+const REVISION = revisionBeside([]);
+
+function found() {
+  const members = new TestConsortium([A, B, C, D], OWN);
+  const run = new Run(REVISION, [plannedModuleOf(REVISION[0].api, NO_DEPOSITS)], { addsGas: false, consortium: members });
+  const call = (sender, name, input) => run.send(sender, slotsOf(consortium, name, input));
+  /** A sender that gets as far as a handler has this result. */
+  const mayWrite = (sender) => ["notWriter", "notOwner"].includes(call(sender, "removeWriter", { account: E }));
+  const vote = (voter, member, isExpulsion) => run.send(voter, { type: "approve", member, isExpulsion });
+  return { run, members, call, mayWrite, vote };
+}
+
+function registration(id) {
+  const keys = { blsPublicKey: new Uint8Array(48).fill(7), blsPossession: new Uint8Array(96), sealingPublicKey: new Uint8Array(32) };
+  const proof = { bls: new Uint8Array(96), ed25519: new Uint8Array(64) };
+  return { type: "register", address: "", keys: { ...keys, ed25519PublicKey: id }, store: ANY_STORE, proof };
+}
+
+function parsed(ledger, sender, nonce) {
+  const operations = slotsOf(consortium, "removeWriter", { account: E });
+  const payload = { chainId: ledger.chainId, sender, nonce, expiryHeight: 1_000, feeMax: 0n, operations };
+  return ledger.parse(buildTransaction({ payload, sign: () => CONSENT })).transaction;
+}
+
+t.test("OG2, OG4: only members and their writers send, and only its own member removes a writer", async (t) => {
+  const { call, mayWrite } = found();
+  t.same([A, WRITER].map(mayWrite), [true, false]);
+  t.equal(call(A, "addWriter", { account: WRITER, consent: new Uint8Array(3) }), "noConsent");
+  t.equal(call(A, "addWriter", { account: WRITER, consent: CONSENT }), "ok");
+  t.equal(mayWrite(WRITER), true);
+  t.equal(call(B, "addWriter", { account: WRITER, consent: CONSENT }), "taken");
+  t.equal(call(WRITER, "addWriter", { account: E, consent: CONSENT }), "notOwner");
+  t.equal(call(B, "removeWriter", { account: WRITER }), "notWriter");
+  t.equal(call(A, "removeWriter", { account: WRITER }), "ok");
+  t.equal(call(WRITER, "removeWriter", { account: E }), "notMember");
+});
+
+t.test("OG2: a writer's transaction that is read in place after a request is not taken for one", async (t) => {
+  const { run, call, vote } = found();
+  call(A, "addWriter", { account: WRITER, consent: CONSENT });
+  const { bytes } = parsed(run.ledger, WRITER, 0);
+  vote(A, D, true);
+  t.same(run.ledger.plain.check(bytes, 0, bytes.length), { ok: true });
+});
+
+t.test("OG2: a member and its writers lose their rights with the deciding vote, while it is still a validator", async (t) => {
+  const { run, call, mayWrite, vote } = found();
+  call(D, "addWriter", { account: WRITER, consent: CONSENT });
+  t.same([vote(A, D, true), vote(B, D, true)], ["ok", "ok"]);
+  t.same([D, WRITER].map(mayWrite), [true, true]);
+  t.equal(vote(C, D, true), "ok");
+  t.same([D, WRITER, A].map(mayWrite), [false, false, true]);
+  t.equal(vote(D, A, true), "notMember");
+  t.match(run.ledger.query("senderState", WRITER), { code: "notMember" }, "the pools drop what it has sent");
+  const [receipt] = run.execute([parsed(run.ledger, D, 99)]).receipts;
+  t.equal(run.ledger.describeCode(receipt.code), "unknownSender", "a leader gains nothing by including it");
+});
+
+t.test("OG2, OG3: only an invited account registers, and it writes once it is a validator", async (t) => {
+  const { run, members, call, mayWrite, vote } = found();
+  call(A, "addWriter", { account: WRITER, consent: CONSENT });
+  t.same([run.send(E, registration(E)), run.send(WRITER, registration(WRITER))], ["notMember", "notMember"]);
+  t.equal(call(D, "invite", { account: E }), "ok");
+  t.same([run.send(E, registration(E)), mayWrite(E)], ["ok", false]);
+  for (const voter of [A, B, C]) vote(voter, D, true);
+  t.equal(run.send(E, { type: "address", address: "" }), "notMember", "the invitation ends with its member");
+  const other = found();
+  other.members.admit(other.run, E);
+  t.equal(other.mayWrite(E), true);
+  t.equal(members.members.length, 4);
+});
+
+t.test("OG5: a member's invitations are limited, and another one can still invite", async (t) => {
+  const { call } = found();
+  const results = Array.from({ length: INVITATIONS_MAX + 1 }, (_, index) => call(A, "invite", { account: accountAt(10 + index) }));
+  t.same(results, [...new Array(INVITATIONS_MAX).fill("ok"), "limitReached"]);
+  t.same([call(A, "invite", { account: accountAt(10) }), call(B, "invite", { account: E })], ["ok", "ok"]);
+  t.equal(call(B, "invite", { account: "0".repeat(64) }), "badAccount");
+});
+
+t.test("OG1: the bank's operations are vetoed", async (t) => {
+  const { run } = found();
+  const tried = [
+    operation("openAccount", { account: E, asset: 1 }),
+    operation("registerAsset", { asset: 2 }),
+    operation("closeAccount", { account: B, asset: 1 }),
+  ];
+  t.same(
+    tried.map((slot) => run.send(A, [slot])),
+    ["vetoed", "vetoed", "vetoed"],
+  );
+});
+
+t.test("MK90: a ledger that restores a snapshot knows the same members", async (t) => {
+  const { run, members } = found();
+  members.admit(run, E);
+  members.remove(run, A);
+  const { genesis, ledger } = run;
+  const twin = createLedger({ genesis, chainId: chainIdOf(genesis), modules: [...OWN, ...REVISION], ...members.routines });
+  const candidates = ledger.query("candidates");
+  t.ok(twin.restore(ledger.snapshot()) && twin.query("candidates").restore(candidates.encode(), candidates.validators));
+  t.same(
+    [A, E].map((sender) => twin.check(parsed(twin, sender, 99), 0n, "present").ok),
+    [false, true],
+  );
+});
+
+t.test("OG1: the genesis has no money, its file says nothing of any, and no plan founds a consortium", async (t) => {
+  const { genesis } = found().run;
+  const text = JSON.stringify(genesisToFile(genesis));
+  t.notMatch(text, /asset|fee|deposit|balance|bond|fine/i);
+  t.equal(chainIdOf(genesisOfJson(genesisFileSchema.parse(JSON.parse(text)), "genesis.json")), chainIdOf(genesis));
+  const changes = [
+    { members: undefined },
+    { parameters: { ...genesis.parameters, feePerOperation: 1 } },
+    { balances: [{ account: A, asset: 1, amount: 1n }] },
+  ];
+  for (const change of changes) t.equal(findGenesisError({ ...genesis, ...change }, STATES), "noConsortium");
+
+  const routines = new TestConsortium([A], OWN).routines;
+  const plain = new Run([...REVISION, state], [plannedModuleOf(REVISION[0].api, NO_DEPOSITS)], { addsGas: false, routines });
+  const plan = { name: "late", sequence: 1, height: 2, modules: [plannedModuleOf(consortium)] };
+  const signatures = [{ publicKey: plain.genesis.validators[0].ed25519PublicKey, signature: CONSENT }];
+  t.equal(plain.send(A, planOperations({ plan, signatures })), "ok");
+  t.throws(() => plain.execute([]), /only a genesis can make a chain a consortium/);
+});

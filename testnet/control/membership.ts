@@ -1,0 +1,65 @@
+/** `testnet admit` and `testnet remove`: every member of a consortium that is up votes, as with the commands of `sealstone consortium`. */
+
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { CommandFailure, usageFailure } from "../../command/failure.ts";
+import { accountOfKeys } from "../../command/sdk/account.ts";
+import { admit, candidateOf, fetchMembers, sendRequest } from "../../command/sdk/consortium.ts";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { isConsortium } from "../../crypto/planned_consortium.ts";
+import { readConfig } from "../../node/config/config.ts";
+import { readKeyFile } from "../../node/config/key_store.ts";
+import { ACTIVE_MIN } from "../../types/members/members.ts";
+import type { NetworkFiles } from "../network/network_files.ts";
+import { TESTNET_PASSPHRASE } from "../network/parameters.ts";
+import type { ServingValidator } from "../processes/cluster.ts";
+
+export interface MembershipCommand {
+  readonly type: "admit" | "remove";
+  readonly validator: number;
+}
+
+const CHANGE_DEADLINE_MS = 60_000;
+const POLL_MS = 100;
+
+/** Resolves when the validator set has changed, or when only a successor is missing for that. Throws CommandFailure. */
+export async function changeMembers(
+  { type, validator }: MembershipCommand,
+  files: NetworkFiles | undefined,
+  serving: readonly ServingValidator[],
+) {
+  if (files === undefined || !isConsortium(files.genesis))
+    throw usageFailure(`${type} needs a consortium: testnet up --module consortium --candidates 1`);
+  const chainId = chainIdOf(files.genesis);
+  const keysOf = (index: number) => readKeyFile(join(files.directory, `v${index}`, "keys.json"), TESTNET_PASSPHRASE);
+  const nodes = await Promise.all(
+    serving.map(async (each) => ({ node: each.rpc, chainId, account: accountOfKeys(await keysOf(each.validator)) })),
+  );
+  const keys = await keysOf(validator);
+  const { id } = accountOfKeys(keys);
+  const others = nodes.filter(({ account }) => account.id !== id);
+  if (others[0] === undefined) throw usageFailure("no other member is up");
+  const { seats, members } = await fetchMembers(others[0]);
+  const isSeated = (account: string, among = seats): boolean => among.some(({ member }) => member === account);
+  if (isSeated(id) === (type === "admit")) throw usageFailure(`node ${validator} is ${isSeated(id) ? "a member already" : "no member"}`);
+  const needed = Math.floor((2 * seats.length) / 3) + 1;
+  const isExpelled = (account: string): boolean => members.some((each) => each.member === account && each.expelling.length >= needed);
+  const voters = others.filter(({ account }) => isSeated(account.id) && !isExpelled(account.id)).slice(0, needed);
+  if (voters[0] === undefined || voters.length < needed)
+    throw usageFailure(`${needed} other members must be up to vote, and ${voters.length} are`);
+  const { listen } = await readConfig(join(files.directory, `v${validator}`, "config.json"), () => undefined);
+  const candidate = await candidateOf(keys, { chainId, address: listen[0] ?? "" });
+  for (const voter of voters)
+    await (type === "admit" ? admit(voter, candidate) : sendRequest(voter, { type: "approve", member: id, isExpulsion: true }));
+  if (type === "remove" && seats.length <= ACTIVE_MIN)
+    return `node ${validator} can no longer write, and stays a validator until it has a successor`;
+  for (const untilMs = performance.now() + CHANGE_DEADLINE_MS; performance.now() < untilMs; await pause(POLL_MS)) {
+    const seen = await Promise.all(voters.map(fetchMembers));
+    if (seen.every((each) => isSeated(id, each.seats) === (type === "admit")))
+      return `node ${validator} is ${type === "admit" ? "a member" : "no member any more"}`;
+  }
+  throw new CommandFailure(
+    "liveness",
+    `the members have voted, but the validator set has not changed within ${CHANGE_DEADLINE_MS / 1_000} s`,
+  );
+}
