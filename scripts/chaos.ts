@@ -21,7 +21,7 @@ async function main(args: readonly string[]): Promise<number> {
   const { options } = parsed;
   (await import("../cli/chaos/scenario_files.ts")).requireScenarioFiles(options.scenarios);
   if (parsed.type === "check") {
-    (await import("../cli/chaos/check.ts")).checkScenarios(await load(options));
+    await (await import("../cli/chaos/check.ts")).checkScenarios(await load(options));
     return EXIT_CODES.ok;
   }
   // Without a prebuild, every thread of every validator would compile the sources at each start.

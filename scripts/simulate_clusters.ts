@@ -1,6 +1,7 @@
 /** Command line of the simulator: `sealstone simulate`, see docs/chaos/simulator.md. */
 
 import process from "node:process";
+import { loadStrategyFiles } from "../chaos/byzantine/strategy_files.ts";
 import { loadModules, type SimulatedModule } from "../chaos/module_sim.ts";
 import { type LoadedChoice, loadChoice } from "../chaos/modules/choice.ts";
 import { timingWarnings } from "../chaos/scenario/check_timing.ts";
@@ -52,8 +53,9 @@ async function main(args: readonly string[]): Promise<number> {
   if (costs !== undefined) return (await import("../simulator/costs/command.ts")).runCosts({ ...options, costs });
   if (speed?.mode === "strategies") return runStrategies({ ...options, speed });
   const written = options.scenarios.map((file) => readScenarioOrFail(file, options.modules));
+  await loadStrategyFiles(written);
   if (speed?.mode === "search") return runSearch({ ...options, speed }, written[0]);
-  return runSweeps({ ...parsed.options, written }, choice, output);
+  return runSweeps({ ...parsed.options, written }, { choice, output });
 }
 
 async function playScriptedScenarios(wanted: string, options: SimulateOptions & LoadedChoice, output: Output): Promise<number> {

@@ -2,6 +2,7 @@
  *  then all heal and must agree, with an outcome for every transaction. The same scenario always produces the same trace events (SIM1,
  *  SIM2). The modules are an argument (SIM8). Several clusters share one clock and go through the phases together (SIM9). */
 
+import { StrategyError } from "../chaos/byzantine/strategy_files.ts";
 import type { Violation } from "../chaos/checks/checker.ts";
 import { decisiveOf } from "../chaos/checks/expectation.ts";
 import type { ParticipationOptions } from "../chaos/checks/participation.ts";
@@ -83,7 +84,7 @@ export function runScenario(scenario: Scenario, options: RunOptions): RunResult 
   } catch (error) {
     if (error instanceof Hang)
       return failureWithoutRun({ invariant: "application", kind: "safety", atUs: 0, validators: [], detail: error.message });
-    if (!(error instanceof WorkloadError || error instanceof Stall)) throw error;
+    if (!(error instanceof WorkloadError || error instanceof StrategyError || error instanceof Stall)) throw error;
     throw new ScenarioError(`with seed ${scenario.seed}, ${error.message}`, { cause: error });
   }
 }

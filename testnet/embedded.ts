@@ -47,6 +47,8 @@ export interface EmbeddedOptions {
   readonly builders?: number | undefined;
   /** The file of your own builder, as a path or a file URL. It is the first of `builders`, which then defaults to 1. */
   readonly builder?: string | URL | undefined;
+  /** The files of your own Byzantine strategies, as paths or file URLs. `inject` and the dashboard know each by its name. */
+  readonly strategy?: string | URL | readonly (string | URL)[] | undefined;
   /** Transactions per second that the testnet itself submits. Defaults to 0. */
   readonly load?: number | undefined;
   /** One or several workloads as `--workload` takes them, such as "markets:count=2". "all" is light traffic of every module. */
@@ -234,7 +236,8 @@ export function embeddedPlanOf({ onProgress: _, ...options }: EmbeddedOptions, m
       const known = [...flags.keys()];
       throw usageFailure(`startTestnet has no option "${name}"${meantHint(name, known)}; it takes ${known.join(", ")}`);
     }
-    if (table[flag]?.multiple === true) values[flag] = [value].flat().map(String);
+    if (table[flag]?.multiple === true)
+      values[flag] = [value].flat().map((each) => (name === "strategy" ? textOf(name, each) : String(each)));
     else if (table[flag]?.type === "string") values[flag] = textOf(name, value);
     else if (typeof value === "boolean") values[value ? flag : `no-${flag}`] = true;
     else throw usageFailure(`${name} must be true or false`);
@@ -259,8 +262,8 @@ const camelCaseOf = (flag: string): string => flag.replace(/-([a-z])/g, (_, lett
 function textOf(name: string, value: unknown): string {
   if (value instanceof URL || (typeof value === "string" && value.startsWith("file:"))) return fileURLToPath(value);
   if (typeof value !== "object") return String(value);
-  if (name === "application")
-    throw usageFailure('application must name a file, such as "./names.ts": each validator is a process and loads it itself');
+  if (name === "application" || name === "strategy")
+    throw usageFailure(`${name} must name a file, such as "./names.ts": each validator is a process and loads it itself`);
   const plain = (each: unknown): unknown => (each instanceof Uint8Array ? toHex(each) : typeof each === "bigint" ? `${each}` : each);
   return JSON.stringify(Object.fromEntries(Object.entries(value ?? {}).map(([key, each]) => [key, plain(each)])));
 }

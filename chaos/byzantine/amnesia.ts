@@ -67,7 +67,7 @@ export function createAmnesia(): Strategy {
     acts.noteOwn(payload);
     context.note(payload.view, `signs a ${payload.kind} of a past view afresh`);
     const vote = context.signVote(payload);
-    for (const to of properSubset(honestOf(context), context)) context.send(to, { type: "vote", vote }, 0);
+    for (const to of properSubset(honestOf(context), context.stream)) context.send(to, { type: "vote", vote }, 0);
   }
 }
 

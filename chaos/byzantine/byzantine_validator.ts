@@ -5,11 +5,13 @@ import type { Proposal } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { SignedVote, VotePayload } from "../../types/votes/vote.ts";
 import type { ByzantineRole, MessageKind } from "../scenario/manifest.ts";
+import { isStrategyFile, strategyNameOf } from "../scenario/strategies.ts";
 import type { WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
 import { countingEffects } from "./counting.ts";
 import { STRATEGY_FACTORIES } from "./registry.ts";
 import type { ByzantineContext, ByzantineSealing, KeygenCheat, Outgoing, Strategy, UnsignedProposal } from "./strategy.ts";
+import { createFileStrategy, type FileParts } from "./strategy_files.ts";
 
 export interface ByzantineMachine {
   ballots(payload: VotePayload): readonly VotePayload[];
@@ -41,6 +43,8 @@ export interface ByzantineParts {
   readonly colluders: ByzantineContext["colluders"];
   readonly aggregate: (signatures: readonly Uint8Array[]) => Uint8Array | undefined;
   readonly send: (to: ValidatorIndex, message: WireMessage, delayMs: number) => void;
+  /** For the strategies of users' files, which the driver must have loaded. */
+  readonly files: FileParts;
   readonly onAct: (strategy: string, view: number, what: string) => void;
   /** Called when a strategy first decides to act in a view. */
   readonly onActs: (strategy: string, view: number) => void;
@@ -56,7 +60,7 @@ interface Role {
 export function createByzantineValidator(parts: ByzantineParts): ByzantineMachine {
   let isFast = false;
   const roles = parts.roles.map((role): Role => {
-    const plain = { strategy: STRATEGY_FACTORIES[role.strategy](role), context: contextOf(parts, role, () => isFast) };
+    const plain = { strategy: strategyOf(role, parts), context: contextOf(parts, role, () => isFast) };
     return { ...plain, strategy: countingEffects(plain, (count) => parts.onEffects?.(role, count)) };
   });
 
@@ -103,11 +107,15 @@ export function createByzantineValidator(parts: ByzantineParts): ByzantineMachin
   };
 }
 
+const strategyOf = (role: ByzantineRole, { files }: ByzantineParts): Strategy =>
+  isStrategyFile(role.strategy) ? createFileStrategy(role.strategy, files) : STRATEGY_FACTORIES[role.strategy](role);
+
 /** Views whose decision is remembered. */
 const DECISIONS_MAX = 4_096;
 
 function contextOf(parts: ByzantineParts, role: ByzantineRole, isFast: () => boolean): ByzantineContext {
-  const name = `traitor/${role.validator}/${role.strategy}`;
+  const strategy = strategyNameOf(role.strategy);
+  const name = `traitor/${role.validator}/${strategy}`;
   const decisions = createStream(parts.seed, `${name}/acts`);
   const decided = new Map<number, boolean>();
   const listed = role.views === undefined ? undefined : new Set(role.views);
@@ -140,7 +148,7 @@ function contextOf(parts: ByzantineParts, role: ByzantineRole, isFast: () => boo
       }
       return does;
     },
-    note: (view, what) => parts.onAct(role.strategy, view, what),
+    note: (view, what) => parts.onAct(strategy, view, what),
     sealing: parts.sealing,
     colluders: parts.colluders,
     signVote: parts.signVote,

@@ -1,25 +1,23 @@
 /** Sends each validator a vote, a fast vote or a keep for the same block, whichever kind the block calls for. FF2: the kinds are never
  *  added up. */
 
-import { isVote, VOTE_NAMES } from "../trace/vote_kinds.ts";
-import { createActLedger } from "./act_ledger.ts";
-import type { Strategy } from "./strategy.ts";
-import { unchanged, withKind } from "./vote_payloads.ts";
+import { VOTE_NAMES } from "../trace/vote_kinds.ts";
+import { defineStrategy } from "./definition.ts";
 
 const KINDS = ["vote", "fastVote", "keep"] as const;
 
-export function createMixedVotes(): Strategy {
-  const acts = createActLedger();
-  return {
-    beforeVote: acts.passVote,
-    onSend(message, { to, view }, context) {
-      if (message.type !== "vote" || !isVote(message.vote.ballot.kind) || !context.isFast || !context.acts(view)) return unchanged(message);
-      const { ballot } = message.vote;
-      const kind = context.stream.pick(KINDS);
-      if (kind === ballot.kind) return unchanged(message);
-      context.note(view, `sends ${to} a ${VOTE_NAMES[kind]} in place of its ${VOTE_NAMES[ballot.kind]}`);
-      return unchanged(acts.sign(withKind(ballot, kind), context));
-    },
-    onReceive: (message, _from, context) => acts.concealed(message, context),
-  };
-}
+export const mixedVotes = defineStrategy({
+  memory: () => ({ isFast: false }),
+  onReceive({ kind }, { memory }) {
+    memory.isFast ||= kind === "fastVote";
+  },
+  onSend(message, { to, view, memory, random, acts, drop, send, signVote, note }) {
+    memory.isFast ||= message.kind === "fastVote";
+    if ((message.kind !== "vote" && message.kind !== "fastVote") || !memory.isFast || !acts(view)) return;
+    const kind = random.pick(KINDS);
+    if (kind === message.kind) return;
+    note(`sends ${to} a ${VOTE_NAMES[kind]} in place of its ${VOTE_NAMES[message.kind]}`);
+    drop();
+    send(to, signVote({ ...message, kind }));
+  },
+});

@@ -3,7 +3,7 @@
 import type { StrategyName } from "../scenario/manifest.ts";
 import { createAbsentCheating } from "./absent_cheating.ts";
 import { createAmnesia } from "./amnesia.ts";
-import { createBidCensoring } from "./bid_censoring.ts";
+import { bidCensoring } from "./bid_censoring.ts";
 import { createBundleCopying } from "./bundle_copying.ts";
 import { createByteFlood } from "./byte_flood.ts";
 import { createCensoringLeader } from "./censoring_leader.ts";
@@ -11,7 +11,8 @@ import { createCensoringLists } from "./censoring_lists.ts";
 import { createColludingLane } from "./colluding_lane.ts";
 import { createCopiedCiphertexts } from "./copied_ciphertexts.ts";
 import { createCorruptedShares } from "./corrupted_shares.ts";
-import { createDelayedReplay } from "./delayed_replay.ts";
+import { createDefined } from "./defined_strategy.ts";
+import { delayedReplay } from "./delayed_replay.ts";
 import { createDoubleVote } from "./double_vote.ts";
 import { createEarlyShares } from "./early_shares.ts";
 import { createEarlyTimeout } from "./early_timeout.ts";
@@ -19,7 +20,7 @@ import { createEmptyClaims } from "./empty_claims.ts";
 import { createEquivocatingLeader } from "./equivocating_leader.ts";
 import { createFalseFailures } from "./false_failures.ts";
 import { createFalseHeights } from "./false_heights.ts";
-import { createFastVoteAndTimeout } from "./fast_vote_and_timeout.ts";
+import { fastVoteAndTimeout } from "./fast_vote_and_timeout.ts";
 import { createForcedKeeps } from "./forced_keeps.ts";
 import { createForgedBatches } from "./forged_batches.ts";
 import { createForgedVotes } from "./forged_votes.ts";
@@ -31,7 +32,7 @@ import { createKeptFork } from "./kept_fork.ts";
 import { createKeygenCheating } from "./keygen_cheating.ts";
 import { createLyingChecker } from "./lying_checker.ts";
 import { createMalformedMessages } from "./malformed_messages.ts";
-import { createMixedVotes } from "./mixed_votes.ts";
+import { mixedVotes } from "./mixed_votes.ts";
 import { createMutatedMessages } from "./mutated_messages.ts";
 import { createNearlyTrueAnswers } from "./nearly_true_answers.ts";
 import { createOtherBodies } from "./other_bodies.ts";
@@ -43,12 +44,12 @@ import { createPoisonedBlocks } from "./poisoned_blocks.ts";
 import { createPoisonedProposal } from "./poisoned_proposal.ts";
 import { createPrivateCertificate } from "./private_certificate.ts";
 import { createRelayedForgeries } from "./relayed_forgeries.ts";
-import { createReturnedProposals } from "./returned_proposals.ts";
+import { returnedProposals } from "./returned_proposals.ts";
 import { createRevokedBlock } from "./revoked_block.ts";
-import { createScheduled } from "./scheduled.ts";
-import { createSelectiveSending } from "./selective_sending.ts";
-import { createShareWithholding } from "./share_withholding.ts";
-import { createSilentChecker } from "./silent_checker.ts";
+import { scheduledBy } from "./scheduled.ts";
+import { selectiveSending } from "./selective_sending.ts";
+import { shareWithholding } from "./share_withholding.ts";
+import { silentChecker } from "./silent_checker.ts";
 import { createSilentLeader } from "./silent_leader.ts";
 import { createSkippedCertificate } from "./skipped_certificate.ts";
 import { createSplitBrain } from "./split_brain.ts";
@@ -61,9 +62,9 @@ import { createToggledClaims } from "./toggled_claims.ts";
 import { createUnbidBundle } from "./unbid_bundle.ts";
 import { createUncertifiedParent } from "./uncertified_parent.ts";
 import { createUncheckedBatches } from "./unchecked_batches.ts";
-import { createVoteWithholding } from "./vote_withholding.ts";
+import { voteWithholding } from "./vote_withholding.ts";
 import { createWithheldCommits } from "./withheld_commits.ts";
-import { createWorkForFollowers } from "./work_for_followers.ts";
+import { workForFollowers } from "./work_for_followers.ts";
 import { createWrongCommits } from "./wrong_commits.ts";
 import { createWrongSeeds } from "./wrong_seeds.ts";
 import { createWrongStateRoot } from "./wrong_state_root.ts";
@@ -72,19 +73,19 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   equivocatingLeader: createEquivocatingLeader,
   doubleVote: createDoubleVote,
   amnesia: createAmnesia,
-  voteWithholding: createVoteWithholding,
+  voteWithholding: () => createDefined(voteWithholding),
   silentLeader: createSilentLeader,
   revokedBlock: createRevokedBlock,
   staleCertificates: createStaleCertificates,
   invalidCertificates: createInvalidCertificates,
   wrongStateRoot: createWrongStateRoot,
   otherRules: createOtherRules,
-  selectiveSending: createSelectiveSending,
+  selectiveSending: () => createDefined(selectiveSending),
   futureViewFlood: createFutureViewFlood,
   malformedMessages: createMalformedMessages,
   mutatedMessages: createMutatedMessages,
   syncLies: createSyncLies,
-  delayedReplay: createDelayedReplay,
+  delayedReplay: () => createDefined(delayedReplay),
   forgedVotes: createForgedVotes,
   splitBrain: createSplitBrain,
   poisonedProposal: createPoisonedProposal,
@@ -94,9 +95,9 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   earlyTimeout: createEarlyTimeout,
   relayedForgeries: createRelayedForgeries,
   nearlyTrueAnswers: createNearlyTrueAnswers,
-  returnedProposals: createReturnedProposals,
+  returnedProposals: () => createDefined(returnedProposals),
   byteFlood: createByteFlood,
-  shareWithholding: createShareWithholding,
+  shareWithholding: () => createDefined(shareWithholding),
   corruptedShares: createCorruptedShares,
   wrongSeeds: createWrongSeeds,
   falseFailures: createFalseFailures,
@@ -106,7 +107,7 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   copiedCiphertexts: createCopiedCiphertexts,
   keygenCheating: createKeygenCheating,
   absentCheating: createAbsentCheating,
-  bidCensoring: createBidCensoring,
+  bidCensoring: () => createDefined(bidCensoring),
   bundleCopying: createBundleCopying,
   swappedTail: createSwappedTail,
   colludingLane: createColludingLane,
@@ -121,16 +122,16 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   falseHeights: createFalseHeights,
   wrongCommits: createWrongCommits,
   lyingChecker: createLyingChecker,
-  silentChecker: createSilentChecker,
+  silentChecker: () => createDefined(silentChecker),
   uncheckedBatches: createUncheckedBatches,
-  workForFollowers: createWorkForFollowers,
-  scheduled: createScheduled,
+  workForFollowers: () => createDefined(workForFollowers),
+  scheduled: (role) => createDefined(scheduledBy(role?.schedule ?? [])),
   justInTime: createJustInTime,
   forcedKeeps: createForcedKeeps,
-  fastVoteAndTimeout: createFastVoteAndTimeout,
+  fastVoteAndTimeout: () => createDefined(fastVoteAndTimeout),
   keepEverything: createKeepEverything,
   phantomBlocks: createPhantomBlocks,
-  mixedVotes: createMixedVotes,
+  mixedVotes: () => createDefined(mixedVotes),
   privateCertificate: createPrivateCertificate,
   starvedCommits: createStarvedCommits,
   keptFork: createKeptFork,

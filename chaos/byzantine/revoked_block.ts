@@ -60,7 +60,7 @@ function planFor({ header }: UnsignedProposal, context: ByzantineContext): Plan 
     view: header.view,
     trigger: stream.chance(0.7) ? "vote" : "commit",
     countNeeded: stream.between(1, Math.max(1, Math.min(others.length, Math.ceil((2 * context.count) / 3)))),
-    recipients: stream.chance(0.5) ? others : properSubset(others, context),
+    recipients: stream.chance(0.5) ? others : properSubset(others, stream),
     voters: new Set(),
     isDone: false,
   };

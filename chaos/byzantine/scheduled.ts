@@ -2,29 +2,27 @@
  *  writes. It signs nothing that an honest validator would not, so it leaves no evidence. */
 
 import { unreachable } from "../../types/assert.ts";
-import { kindOf, viewOf } from "../network/wire.ts";
-import { type ByzantineRole, isAmongKinds, type MessageKind, type ScheduleRule } from "../scenario/manifest.ts";
-import { createFifoMap } from "./memory.ts";
-import type { ByzantineContext, Outgoing, Strategy } from "./strategy.ts";
+import { DELAY_MS_MAX } from "../faults/fields.ts";
+import { isAmongKinds, type MessageKind, type ScheduleRule } from "../scenario/manifest.ts";
+import { defineStrategy, type StrategyContext, type StrategyDefinition } from "./definition.ts";
+import { createFifoMap, type FifoMap } from "./memory.ts";
 
 const VIEWS_MAX = 64;
 
 interface Passing {
   readonly peer: number;
   readonly kind: MessageKind;
-  /** 0 for a message without a view, which counts as one of the current view. */
   readonly view: number;
 }
 
-export function createScheduled(role?: ByzantineRole): Strategy {
-  const rules = role?.schedule ?? [];
-  const leaders = createFifoMap<number, number>(VIEWS_MAX);
+/** The leader of each view. */
+type Leaders = FifoMap<number, number>;
 
-  function rulesFor({ peer, kind, view: own }: Passing, context: ByzantineContext): readonly ScheduleRule[] {
-    const { view: current, leader: currentLeader } = context.status;
-    leaders.ensure(current, () => currentLeader);
-    const view = own === 0 ? current : own;
-    const isLeading = (leaders.get(view) ?? currentLeader) === context.self;
+export function scheduledBy(rules: readonly ScheduleRule[]): StrategyDefinition {
+  function rulesFor({ peer, kind, view }: Passing, context: StrategyContext<Leaders>): readonly ScheduleRule[] {
+    const { self, view: current, leader, memory: leaders, acts } = context;
+    leaders.ensure(current, () => leader);
+    const isLeading = (leaders.get(view) ?? leader) === self;
     const matching = rules.filter(
       ({ kinds, peers, as, views }) =>
         (kinds === undefined || isAmongKinds(kinds, kind)) &&
@@ -32,46 +30,47 @@ export function createScheduled(role?: ByzantineRole): Strategy {
         (as === undefined || (as === "leader") === isLeading) &&
         (views === undefined || (view + views.every - views.from) % views.every < views.count),
     );
-    return matching.length > 0 && context.acts(view) ? matching : [];
+    return matching.length > 0 && acts(view) ? matching : [];
   }
 
-  return {
-    onSend(message, { to, kind, view }, context) {
-      let copies: readonly Outgoing[] = [{ message, delayMs: 0 }];
-      for (const rule of rulesFor({ peer: to, kind, view }, context)) {
-        if (rule.action === "ignore") continue;
-        context.note(context.status.view, `applies "${rule.action}" to its ${kind} for ${to}`);
-        copies = apply(rule, copies, context);
-      }
-      return copies;
+  return defineStrategy({
+    memory: (): Leaders => createFifoMap(VIEWS_MAX),
+    onSend(message, context) {
+      const { to, view, drop, send, note } = context;
+      const applied = rulesFor({ peer: to, kind: message.kind, view }, context).filter(({ action }) => action !== "ignore");
+      if (applied.length === 0) return;
+      for (const { action } of applied) note(`applies "${action}" to its ${message.kind} for ${to}`);
+      drop();
+      for (const delayMs of applied.reduce((delaysMs, rule) => apply(rule, delaysMs, context), [0]))
+        send(to, message, Math.min(delayMs, DELAY_MS_MAX));
     },
-    onReceive(message, from, context) {
-      const kind = kindOf(message);
-      if (!rulesFor({ peer: from, kind, view: viewOf(message) }, context).some(({ action }) => action === "ignore")) return [message];
-      context.note(context.status.view, `ignores the ${kind} of ${from}`);
-      return [];
+    onReceive({ kind, view }, context) {
+      const { from, drop, note } = context;
+      if (!rulesFor({ peer: from, kind, view }, context).some(({ action }) => action === "ignore")) return;
+      note(`ignores the ${kind} of ${from}`);
+      drop();
     },
-  };
+  });
 }
 
-function apply(rule: ScheduleRule, copies: readonly Outgoing[], { status, stream }: ByzantineContext): readonly Outgoing[] {
+/** `delaysMs` has one delay for each copy of the message. */
+function apply(rule: ScheduleRule, delaysMs: number[], { deltaMs, proposalWaitMs, random }: StrategyContext): number[] {
   const { deltas = 0, deadlines = 0, ms = 0 } = rule;
-  const spanMs = Math.max(0, Math.round(deltas * status.deltaMs + deadlines * status.proposalWaitMs + ms));
-  const later = ({ message, delayMs }: Outgoing, byMs: number): Outgoing => ({ message, delayMs: delayMs + byMs });
+  const spanMs = Math.max(0, Math.round(deltas * deltaMs + deadlines * proposalWaitMs + ms));
   switch (rule.action) {
     case "delay":
-      return copies.map((copy) => later(copy, spanMs));
+      return delaysMs.map((delayMs) => delayMs + spanMs);
     case "reorder":
-      return copies.map((copy) => later(copy, stream.between(0, spanMs)));
+      return delaysMs.map((delayMs) => delayMs + random.between(0, spanMs));
     case "flood": {
       // Only the first is repeated, so that several rules add their copies and do not multiply them.
-      const repeat = (copy: Outgoing) => Array.from({ length: rule.copies ?? 1 }, () => later(copy, stream.between(0, spanMs)));
-      return [...copies, ...copies.slice(0, 1).flatMap(repeat)];
+      const repeat = (delayMs: number) => Array.from({ length: rule.copies ?? 1 }, () => delayMs + random.between(0, spanMs));
+      return [...delaysMs, ...delaysMs.slice(0, 1).flatMap(repeat)];
     }
     case "withhold":
       return [];
     case "ignore":
-      return copies;
+      return delaysMs;
     default:
       return unreachable(rule.action);
   }

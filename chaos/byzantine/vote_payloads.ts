@@ -6,6 +6,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Epoch, ValidatorIndex } from "../../types/ids.ts";
 import { timeoutPayload, type VoteKind, type VotePayload } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/events.ts";
+import type { Stream } from "../trace/streams.ts";
 import type { ByzantineContext, Outgoing } from "./strategy.ts";
 
 /** The kinds of vote payloads that name a block. */
@@ -77,9 +78,9 @@ export function unchanged(message: WireMessage): readonly Outgoing[] {
 }
 
 /** Some of `items`, at least one and, where there are two or more, not all. */
-export function properSubset<Item>(items: readonly Item[], context: ByzantineContext): readonly Item[] {
+export function properSubset<Item>(items: readonly Item[], stream: Stream): readonly Item[] {
   if (items.length < 2) return items;
-  return context.stream.shuffled(items).slice(0, context.stream.between(1, items.length - 1));
+  return stream.shuffled(items).slice(0, stream.between(1, items.length - 1));
 }
 
 function range(count: number): readonly ValidatorIndex[] {

@@ -12,6 +12,7 @@ import type { VotePayload } from "../../types/votes/vote.ts";
 import type { TraceEvent } from "../trace/events.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { areEvidence, isGivingUp, isVote } from "../trace/vote_kinds.ts";
+import type { Offence } from "../verdict/verdict.ts";
 import { describeConflict } from "./agreement.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
@@ -22,11 +23,7 @@ import { holderOf } from "./sets.ts";
 import type { ShownCertificates } from "./shown_certificates.ts";
 import { brief, reporterOf } from "./violations.ts";
 
-export interface Offence {
-  readonly validator: number;
-  readonly view: number;
-  readonly what: string;
-}
+export type { Offence };
 
 export interface AttributionChecker extends Checker {
   /** The first offence of each offender so far, sorted by validator. */

@@ -44,7 +44,7 @@ export function createPatienceChecker(scenario: Pick<Scenario, "weights" | "faul
 
 /** The nodes that a fault affects, ignoring conditions that a healthy node must tolerate. */
 function nodesHitBy({ action }: Fault): readonly number[] {
-  if (action.type === "link" && isUsual(action)) return [];
+  if (action.type === "custom" || (action.type === "link" && isUsual(action))) return [];
   if ("validator" in action) return [action.validator];
   if ("from" in action) return [...action.from, ...action.to];
   return action.type === "message" ? [action.message.from, action.message.to] : action.groups.flat();

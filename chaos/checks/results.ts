@@ -2,6 +2,7 @@
 
 import type { Scenario } from "../scenario/manifest.ts";
 import { type Check, checkOf, withViolations } from "../verdict/verdict.ts";
+import type { AttributionChecker } from "./attribution.ts";
 import { type Checker, INVARIANTS, type Invariant, type Violation } from "./checker.ts";
 import { decisiveOf, NEVER_EVEN_IN_A_BREAK } from "./expectation.ts";
 import { SCOPES, type SubjectCounter } from "./subjects.ts";
@@ -24,7 +25,9 @@ export function checksOf(run: CheckedRun): readonly Check[] {
   const unexpected = violations.filter(({ invariant }) => NEVER_EVEN_IN_A_BREAK.includes(invariant));
   const conflicts = violations.filter(({ isConflict }) => isConflict === true);
   const violation = decisiveOf(conflicts, { expect: "break", atUs: 0 });
-  return withViolations([checkOf({ name: "expectedBreak", count: conflicts.length, unit: "conflicts", violation }), ...checks], unexpected);
+  const broken = checkOf({ name: "expectedBreak", count: conflicts.length, unit: "conflicts", violation });
+  const offenders = leavesOf(run.checkers).flatMap((checker) => (checker as Partial<AttributionChecker>).offences ?? []);
+  return withViolations([broken.outcome === "held" ? { ...broken, offenders } : broken, ...checks], unexpected);
 }
 
 /** Undefined if the invariant does not apply. */

@@ -1,11 +1,11 @@
 /** A throttled link. */
 
 import { namesOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { bytesPerSecond, links } from "./fields.ts";
 import { compactLink, UNTIL_HEAL } from "./texts.ts";
 
-export const bandwidth = defineFault({
+export const bandwidth = declareFault({
   name: "bandwidth",
   about: "Each link carries only so many bytes per second.",
   fields: { ...links, bytesPerSecond },

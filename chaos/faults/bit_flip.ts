@@ -1,11 +1,11 @@
 /** Corruption that the next start must detect. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { oneValidator } from "./fields.ts";
 import { WHILE_STOPPED } from "./texts.ts";
 
-export const bitFlip = defineFault({
+export const bitFlip = declareFault({
   name: "bitFlip",
   about: "Flip one bit in the store's journal.",
   fields: oneValidator,

@@ -1,10 +1,10 @@
 /** A clock with the wrong rate. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { integer, oneValidator } from "./fields.ts";
 
-export const clockDrift = defineFault({
+export const clockDrift = declareFault({
   name: "clockDrift",
   about: "The clock runs fast, or slow.",
   fields: { ...oneValidator, partsPerMillion: integer(-500_000, 500_000) },

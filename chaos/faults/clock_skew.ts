@@ -1,7 +1,7 @@
 /** A wall clock that jumps. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { DELAY_MS_MAX, formerly, offset, oneValidator } from "./fields.ts";
 import { UNTIL_ZERO } from "./texts.ts";
 
@@ -11,7 +11,7 @@ export interface ClockSkewAction {
   readonly offsetMs: number;
 }
 
-export const clockSkew = defineFault({
+export const clockSkew = declareFault({
   name: "clockSkew",
   about: "The wall clock is ahead, or behind if the time is negative.",
   fields: { ...oneValidator, by: formerly("offsetMs", offset(DELAY_MS_MAX)) },

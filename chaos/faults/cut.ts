@@ -1,11 +1,11 @@
 /** A link that loses everything in one direction. */
 
 import { namesOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { links } from "./fields.ts";
 import { linkLabel, UNTIL_HEAL } from "./texts.ts";
 
-export const cut = defineFault({
+export const cut = declareFault({
   name: "cut",
   about: "All messages are lost.",
   fields: links,

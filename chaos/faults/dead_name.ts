@@ -1,10 +1,10 @@
 /** A failure of the DNS name by which its peers list a validator (KN7). */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { oneValidator } from "./fields.ts";
 
-export const deadName = defineFault({
+export const deadName = declareFault({
   name: "deadName",
   about: "Queries for the validator's DNS name get no response.",
   fields: oneValidator,

@@ -4,8 +4,8 @@ import type { Direction, Fields } from "./fields.ts";
 import type { Named } from "./roles.ts";
 
 /** Where a fault acts. `messages`: between two nodes whose connections stay up. `disk`: on the reads and writes of a running node.
- *  `store`: on the files of a stopped one. `names`: on DNS. */
-export type Layer = "messages" | "connections" | "names" | "process" | "store" | "disk" | "clock";
+ *  `store`: on the files of a stopped one. `names`: on DNS. `outside`: on the user's own system. */
+export type Layer = "messages" | "connections" | "names" | "process" | "store" | "disk" | "clock" | "outside";
 
 export interface CommandHelp {
   /** The words after the name. The required fields stand in their order, and `from` and `to` are one word. */
@@ -58,7 +58,7 @@ export interface FaultDeclaration<Name, In extends Layer, Own extends Fields, Co
   readonly compact?: (action: Named<Action>) => string;
 }
 
-export function defineFault<
+export function declareFault<
   const Name extends string,
   const In extends Layer,
   Own extends Fields,

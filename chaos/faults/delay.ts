@@ -1,11 +1,11 @@
 /** A slow link. */
 
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { DELAY_MS_MAX, durationRange, formerly, messages } from "./fields.ts";
 import { hasOnly, type LinkAction, linkAction, linkFacts } from "./link.ts";
 import { UNTIL_ZERO } from "./texts.ts";
 
-export const delay = defineFault({
+export const delay = declareFault({
   name: "delay",
   about: "Messages take longer.",
   fields: { ...messages, by: formerly("extraDelayMs", durationRange(DELAY_MS_MAX)) },

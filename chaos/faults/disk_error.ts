@@ -1,10 +1,10 @@
 /** A disk that fails reads or syncs. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { choice, flag, oneValidator, withDefault } from "./fields.ts";
 
-export const diskError = defineFault({
+export const diskError = declareFault({
   name: "diskError",
   about: "Syncs or reads of the store fail with EIO.",
   fields: {

@@ -1,11 +1,11 @@
 /** A disk without free space. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { choice, oneValidator, optional } from "./fields.ts";
 import { UNTIL_HEAL } from "./texts.ts";
 
-export const diskFull = defineFault({
+export const diskFull = declareFault({
   name: "diskFull",
   about: "Writes fail with ENOSPC.",
   fields: {

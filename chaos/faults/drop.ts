@@ -1,11 +1,11 @@
 /** A lossy link. */
 
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { formerly, messageChance, messages } from "./fields.ts";
 import { hasOnly, type LinkAction, linkAction, linkFacts } from "./link.ts";
 import { UNTIL_ZERO } from "./texts.ts";
 
-export const drop = defineFault({
+export const drop = declareFault({
   name: "drop",
   about: "Some messages are lost.",
   fields: { ...messages, chance: formerly("loss", messageChance) },

@@ -1,11 +1,11 @@
 /** A link that repeats messages. */
 
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { messageChance, messages } from "./fields.ts";
 import { hasOnly, type LinkAction, linkAction, linkFacts } from "./link.ts";
 import { UNTIL_ZERO } from "./texts.ts";
 
-export const duplicate = defineFault({
+export const duplicate = declareFault({
   name: "duplicate",
   about: "Some messages arrive twice.",
   fields: { ...messages, chance: messageChance },

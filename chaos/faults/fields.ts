@@ -32,6 +32,7 @@ export interface MessageName {
 
 export type FieldType =
   | { readonly kind: "validator" | "validators" | "groups" | "messageKinds" | "flag" | "chance" | "bytesPerSecond" | "message" | "delays" }
+  | { readonly kind: "identifier" }
   | { readonly kind: "duration" | "durationRange" | "offset"; readonly maxMs: number }
   | { readonly kind: "integer"; readonly min: number; readonly max: number }
   | { readonly kind: "choice"; readonly names: readonly string[] };
@@ -64,6 +65,7 @@ export const bytesPerSecond: Field<number | string, number> = field({ kind: "byt
 export const groups: Field<readonly (readonly number[])[], readonly (readonly number[])[]> = field({ kind: "groups" });
 export const messageName: Field<MessageName, MessageName> = field({ kind: "message" });
 export const delays: Field<readonly Duration[], readonly number[]> = field({ kind: "delays" });
+export const identifier: Field<string, string> = field({ kind: "identifier" });
 
 export const integer = (min: number, max: number): Field<number, number> => field({ kind: "integer", min, max });
 export const choice = <const Name extends string>(names: readonly Name[]): Field<Name, Name> => field({ kind: "choice", names });

@@ -1,11 +1,11 @@
 /** Connections that hang in one direction. */
 
 import { namesOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { links } from "./fields.ts";
 import { linkLabel, UNTIL_HEAL, WITH_SIGNERS } from "./texts.ts";
 
-export const freeze = defineFault({
+export const freeze = declareFault({
   name: "freeze",
   about: "The connections stay open, and nothing flows.",
   fields: links,

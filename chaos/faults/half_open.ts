@@ -1,11 +1,11 @@
 /** `from` loses its connections to `to`. What `to` sends is lost until it notices. */
 
 import { namesOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { links } from "./fields.ts";
 import { linkLabel } from "./texts.ts";
 
-export const halfOpen = defineFault({
+export const halfOpen = declareFault({
   name: "halfOpen",
   about: "The first side loses its connections, and the second does not notice.",
   fields: links,

@@ -6,6 +6,7 @@ import { bitFlip } from "./bit_flip.ts";
 import type { ByzantineInput } from "./byzantine.ts";
 import { clockDrift } from "./clock_drift.ts";
 import { clockSkew } from "./clock_skew.ts";
+import { custom } from "./custom.ts";
 import { cut } from "./cut.ts";
 import { deadName } from "./dead_name.ts";
 import type { CommandHelp, FaultDeclaration, Flat, InputOf, Layer, ValuesOf } from "./define.ts";
@@ -68,6 +69,7 @@ const DECLARED = [
   powerCut,
   deadName,
   message,
+  custom,
 ] as const;
 
 type Declared = (typeof DECLARED)[number];

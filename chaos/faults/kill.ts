@@ -1,7 +1,7 @@
 /** A crash of the validator's process. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { choice, oneValidator, withDefault } from "./fields.ts";
 import { UNTIL_RESTART } from "./texts.ts";
 
@@ -20,7 +20,7 @@ const UNSYNCED = {
   torn: ", and its last write is torn",
 } as const;
 
-export const kill = defineFault({
+export const kill = declareFault({
   name: "kill",
   formerly: "crash",
   about: "Kill the process, which stays down until the fault ends.",

@@ -1,10 +1,10 @@
 /** A validator that misses the start of the chain. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { oneValidator } from "./fields.ts";
 
-export const lateStart = defineFault({
+export const lateStart = declareFault({
   name: "lateStart",
   about: "The validator starts only when the fault ends.",
   fields: oneValidator,

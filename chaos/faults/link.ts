@@ -2,7 +2,7 @@
 
 import { joined, namesOf } from "../report/words.ts";
 import type { MessageKind } from "../scenario/message_kinds.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { chance, DELAY_MS_MAX, type Direction, duration, durationRange, messages, withDefault } from "./fields.ts";
 import type { Named } from "./roles.ts";
 import { compactLink, linkLabel } from "./texts.ts";
@@ -19,7 +19,7 @@ export interface LinkAction extends Direction {
   readonly extraDelayMs: readonly [number, number];
 }
 
-export const link = defineFault({
+export const link = declareFault({
   name: "link",
   about: "Delay, drop, duplicate and reorder in one fault.",
   fields: {

@@ -1,10 +1,10 @@
 /** Scripts one message: its copies arrive after these delays, and with no delays it is lost. */
 
 import { joined, nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { delays, messageName } from "./fields.ts";
 
-export const message = defineFault({
+export const message = declareFault({
   name: "message",
   about: "Set the delay of each copy of one message, as the shrinker does.",
   fields: { message: messageName, delaysMs: delays },

@@ -1,13 +1,13 @@
 /** The network splits into groups. A validator in no group is isolated, and groups may overlap: [[0,1,2],[2,3,4]] is a bridge. */
 
 import { compactIndices, namesOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { groups } from "./fields.ts";
 import { UNTIL_HEAL } from "./texts.ts";
 
 const allOf = (count: number): readonly number[] => [...Array(count).keys()];
 
-export const partition = defineFault({
+export const partition = declareFault({
   name: "partition",
   about: "Only validators that share a group reach each other.",
   fields: { groups },

@@ -1,11 +1,11 @@
 /** SIGSTOP, or a long pause of the machine. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { oneValidator } from "./fields.ts";
 import { WITH_SIGNERS } from "./texts.ts";
 
-export const pause = defineFault({
+export const pause = declareFault({
   name: "pause",
   about: "Suspend the process.",
   fields: oneValidator,

@@ -1,11 +1,11 @@
 /** A crash of the validator's whole machine (KN6). */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { oneValidator } from "./fields.ts";
 import type { CrashAction } from "./kill.ts";
 
-export const powerCut = defineFault({
+export const powerCut = declareFault({
   name: "powerCut",
   about: "Kill the validator, and lose its unsynced writes.",
   fields: oneValidator,

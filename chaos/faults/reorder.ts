@@ -1,11 +1,11 @@
 /** A link on which some messages take up to `by` longer. */
 
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { DELAY_MS_MAX, duration, formerly, messageChance, messages } from "./fields.ts";
 import { hasOnly, type LinkAction, linkAction, linkFacts } from "./link.ts";
 import { UNTIL_ZERO } from "./texts.ts";
 
-export const reorder = defineFault({
+export const reorder = declareFault({
   name: "reorder",
   about: "Some messages are delayed, so that later ones overtake them.",
   fields: { ...messages, chance: messageChance, by: formerly("reorderMs", duration(DELAY_MS_MAX)) },

@@ -1,10 +1,10 @@
 /** Both ends lose their connections, and what is in flight. The link comes up again at once. */
 
 import { namesOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { links } from "./fields.ts";
 
-export const reset = defineFault({
+export const reset = declareFault({
   name: "reset",
   about: "The TCP connections break.",
   fields: links,

@@ -1,7 +1,7 @@
 /** An orderly stop and start, as in a rolling upgrade. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { oneValidator } from "./fields.ts";
 
 export interface UpgradeAction {
@@ -9,7 +9,7 @@ export interface UpgradeAction {
   readonly validator: number;
 }
 
-export const restart = defineFault({
+export const restart = declareFault({
   name: "restart",
   formerly: "upgrade",
   about: "Start the validator again, after a clean shutdown if it is running.",

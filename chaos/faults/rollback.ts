@@ -2,7 +2,7 @@
  *  signature on something that it has no record of. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { flag, integer, oneValidator, optional } from "./fields.ts";
 import { WHILE_STOPPED } from "./texts.ts";
 
@@ -13,7 +13,7 @@ export interface RollbackAction {
   readonly hidesCounter?: boolean;
 }
 
-export const rollback = defineFault({
+export const rollback = declareFault({
   name: "rollback",
   about: "Replace the store with an older state.",
   fields: {

@@ -1,7 +1,7 @@
 /** A disk whose syncs are slow. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { durationRange, formerly, oneValidator } from "./fields.ts";
 import { UNTIL_ZERO } from "./texts.ts";
 
@@ -11,7 +11,7 @@ export interface SlowDiskAction {
   readonly syncMs: readonly [number, number];
 }
 
-export const slowDisk = defineFault({
+export const slowDisk = declareFault({
   name: "slowDisk",
   about: "Each durable write takes this long.",
   fields: { ...oneValidator, by: formerly("syncMs", durationRange(60_000)) },

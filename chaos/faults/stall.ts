@@ -1,11 +1,11 @@
 /** A link that holds its messages back. */
 
 import { namesOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { links } from "./fields.ts";
 import { linkLabel, UNTIL_HEAL } from "./texts.ts";
 
-export const stall = defineFault({
+export const stall = declareFault({
   name: "stall",
   about: "Messages wait until the fault ends.",
   fields: links,

@@ -1,11 +1,11 @@
 /** A loss of acknowledged writes that the next start must detect. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { oneValidator } from "./fields.ts";
 import { WHILE_STOPPED } from "./texts.ts";
 
-export const truncate = defineFault({
+export const truncate = declareFault({
   name: "truncate",
   about: "Cut the end off the store's journal.",
   fields: oneValidator,

@@ -1,11 +1,11 @@
 /** A lost store. The validator returns as an observer, which follows the chain and signs nothing. */
 
 import { nameOf } from "../report/words.ts";
-import { defineFault } from "./define.ts";
+import { declareFault } from "./define.ts";
 import { oneValidator } from "./fields.ts";
 import { WHILE_STOPPED } from "./texts.ts";
 
-export const wipe = defineFault({
+export const wipe = declareFault({
   name: "wipe",
   about: "Delete the store.",
   fields: oneValidator,

@@ -13,7 +13,7 @@ export interface Counterexample {
   readonly revision?: number;
   /** Of the application, as JSON. Left out: those that the search would give it. */
   readonly parameters?: Readonly<Record<string, unknown>>;
-  /** They are funded at genesis, and so is every sender. */
+  /** They are funded at genesis. Any other sender is funded just before its first operation. */
   readonly accounts: readonly string[];
   /** From height 1 on. */
   readonly blocks: readonly ListedBlock[];
@@ -39,6 +39,14 @@ export const ISSUER = "e".repeat(64);
 const INPUT_LENGTH_MAX = 300;
 /** The ledger's own accounts are named in ASCII. */
 const RESERVED_PREFIX = toHex(asciiBytes("sealstone "));
+
+/** By convention nobody has their keys, so applications use them to mean "nobody". */
+const KEYLESS = ["0", "f"].map((digit) => digit.repeat(64));
+
+/** DM9: whether somebody could hold the account's key. The model verifies no signature, so it can send as any such account. */
+export const canSendOnModel = (account: string): boolean => !isReserved(account) && !KEYLESS.includes(account);
+
+const isReserved = (account: string): boolean => account === ISSUER || account.startsWith(RESERVED_PREFIX);
 
 export const operationsOf = ({ blocks }: Counterexample): readonly ListedOperation[] => blocks.flatMap(({ operations }) => operations);
 
@@ -74,7 +82,7 @@ export function findCounterexampleError(counterexample: Counterexample, api: Mod
     return `counterexample: it may have ${COUNTEREXAMPLE_LIMITS.operations} operations at most`;
   const wrong = counterexample.parameters && api.parameters.schema.explain(counterexample.parameters);
   if (wrong !== undefined) return `counterexample.parameters: ${wrong}`;
-  const reserved = fundedIn(counterexample).find((id) => id === ISSUER || id.startsWith(RESERVED_PREFIX));
+  const reserved = fundedIn(counterexample).find(isReserved);
   if (reserved !== undefined) return `counterexample: the account ${reserved} is reserved; choose another`;
   for (const [block, { operations }] of counterexample.blocks.entries()) {
     for (const [at, { operation, input }] of operations.entries()) {

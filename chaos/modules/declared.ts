@@ -176,7 +176,7 @@ export function plannedModulesOf(
     const senders =
       chosen?.handlers &&
       ed25519 &&
-      declaredActorsOf({ scenario, ed25519 })
+      declaredActorsOf({ scenario, ed25519 }, modules)
         .slice(1)
         .map(({ account }) => account);
     const ofRun = given === undefined && chosen && senders ? runParametersOf(chosen, senders) : undefined;

@@ -17,8 +17,9 @@ import { DEFAULT_PROTOCOL } from "../scenario/defaults.ts";
 import type { Stream } from "../trace/streams.ts";
 import { chainParametersOf, FEE_ASSET, FUNDS, SECOND_ASSET } from "../workload/genesis.ts";
 import { LedgerModel } from "../workload/ledger_model.ts";
+import { operation as slotOf } from "../workload/sending.ts";
 import { runParametersOf } from "./application/parameters.ts";
-import { type Counterexample, fundedIn, ISSUER } from "./counterexample.ts";
+import { type Counterexample, canSendOnModel, ISSUER } from "./counterexample.ts";
 import type { DeclaredModule } from "./declared.ts";
 import { createValueSampler } from "./random_values.ts";
 import { slotsOf } from "./slots.ts";
@@ -36,8 +37,17 @@ export interface ProbeTerms {
   readonly revision: number;
 }
 
-export const SENDERS = ["a1", "b2", "c3", "d4"].map((byte) => byte.repeat(32) as AccountId);
+/** DM11: a workload gets them all, and as many on a cluster. */
+export const SENDERS = ["a1", "b2", "c3", "d4", "e5", "f6"].map((byte) => byte.repeat(32) as AccountId);
+/** Drawn operations use fewer, so that they meet each other's rows. */
+const DRAWN_SENDERS = SENDERS.slice(0, 4);
 
+interface Transaction {
+  readonly sender: AccountId;
+  readonly slots: readonly Operation[];
+}
+
+const ASSETS = [FEE_ASSET, SECOND_ASSET];
 const CHAIN_ID = "c".repeat(64) as ChainId;
 /** It signs the plan of an upgrade. The probe verifies no signature. */
 const VALIDATOR = { ed25519PublicKey: "f5".repeat(32) as AccountId, weight: 1 };
@@ -50,7 +60,7 @@ const BLOCK_GAPS_MS = [1, 10, 10, 100, 100, 500, 500, 2_000, 3_600_000];
 const REVISIONS = REVISION_MODULES.map((api) => ({ state: implement(api, () => ({ operations: {}, queries: {} })) }));
 
 export interface ChainOptions {
-  /** They are funded at genesis. */
+  /** They are funded at genesis, and any other sender just before its first operation. */
   readonly accounts: readonly string[];
   readonly revision: number;
   /** The version that `upgrade` activates. */
@@ -64,10 +74,12 @@ export class ProbeChain {
   readonly model: LedgerModel;
   readonly #next: DeclaredModule | undefined;
   readonly #nonces = new Map<string, number>();
+  readonly #funded: Set<string>;
   #api: ModuleApi;
 
   constructor(application: DeclaredModule, options: ChainOptions) {
     this.#api = application.state.api;
+    this.#funded = new Set(options.accounts);
     this.#next = options.next;
     this.model = WATCHDOG.watch(() => createModel(application, options));
   }
@@ -75,7 +87,10 @@ export class ProbeChain {
   execute({ timeMs, operations }: ProbeBlock): void {
     this.#executeSlots(
       timeMs,
-      operations.map(({ sender, operation, input }) => ({ sender, slots: slotsOf(this.#api, operation, input) })),
+      operations.flatMap(({ sender, operation, input }) => [
+        ...this.#fundingOf(sender),
+        { sender, slots: slotsOf(this.#api, operation, input) },
+      ]),
     );
   }
 
@@ -117,7 +132,18 @@ export class ProbeChain {
     for (let height = 1; height <= heights && this.model.kernel.finding === undefined; height++) yield this.execute(blockAt(height));
   }
 
-  #executeSlots(timeMs: number, transactions: readonly { readonly sender: AccountId; readonly slots: readonly Operation[] }[]): void {
+  /** The issuer's transaction that funds a new sender. An account that the application has paid is open already, which does no harm. */
+  #fundingOf(account: AccountId): readonly Transaction[] {
+    if (this.#funded.has(account)) return [];
+    this.#funded.add(account);
+    const slots = ASSETS.flatMap((asset) => [
+      slotOf("openAccount", { account, asset }),
+      slotOf("transfer", { account, asset, amount: FUNDS }),
+    ]);
+    return [{ sender: ISSUER as AccountId, slots }];
+  }
+
+  #executeSlots(timeMs: number, transactions: readonly Transaction[]): void {
     const height = Height.of(this.model.height + 1);
     const payloads = transactions.map(({ sender, slots }) => {
       const nonce = this.#nonces.get(sender) ?? 0;
@@ -128,6 +154,15 @@ export class ProbeChain {
   }
 }
 
+/** DM9: who sends on one chain of the search. */
+export function searchSendersOf(application: DeclaredModule, stream: Stream) {
+  const parameters = runParametersOf(application, SENDERS);
+  const named = Object.entries(application.state.api.parameters.fields).filter(([, { kind }]) => kind.type === "account");
+  const few = SENDERS.slice(0, stream.between(2, DRAWN_SENDERS.length));
+  const drawnAccounts = [...new Set([...few, ...named.map(([name]) => parameters[name] as string).filter(canSendOnModel)])];
+  return { accounts: SENDERS, drawnAccounts, canSend: canSendOnModel };
+}
+
 /** The application without the recording of its calls (DM5), which takes most of a chain's time. */
 export const unwatched = (application: DeclaredModule): DeclaredModule => ({ ...application, model: application.state });
 
@@ -135,9 +170,9 @@ export const unwatched = (application: DeclaredModule): DeclaredModule => ({ ...
 export function runDrawnChain(application: DeclaredModule, stream: Stream, revision: number): LedgerModel {
   const chain = new ProbeChain(application, { accounts: SENDERS, revision });
   const layouts = Object.values(application.state.api.operations);
-  const sampleValues = createValueSampler({ stream, accounts: SENDERS, now: () => chain.model });
+  const sampleValues = createValueSampler({ stream, accounts: DRAWN_SENDERS, now: () => chain.model });
   const draw = (): WorkloadOperation => {
-    const [sender, layout] = [stream.pick(SENDERS), stream.pick(layouts)];
+    const [sender, layout] = [stream.pick(DRAWN_SENDERS), stream.pick(layouts)];
     return { sender, operation: layout.name, input: sampleValues(layout, sender) };
   };
   return chain.run(BLOCKS, () => ({
@@ -150,12 +185,11 @@ export function runDrawnChain(application: DeclaredModule, stream: Stream, revis
 export function runListedChain(application: DeclaredModule, counterexample: Counterexample): LedgerModel {
   const { revision = 0, parameters: given } = counterexample;
   const parameters = given && (application.state.api.parameters.schema.read(given) as Values);
-  return new ProbeChain(application, { accounts: fundedIn(counterexample), revision, parameters }).runListed(counterexample);
+  return new ProbeChain(application, { accounts: counterexample.accounts, revision, parameters }).runListed(counterexample);
 }
 
 function createModel(application: DeclaredModule, options: ChainOptions): LedgerModel {
   const { accounts, revision, next, parameters = runParametersOf(application, SENDERS) } = options;
-  const assets = [FEE_ASSET, SECOND_ASSET];
   const genesis = {
     name: "probe",
     application: "ledger",
@@ -163,8 +197,8 @@ function createModel(application: DeclaredModule, options: ChainOptions): Ledger
     epoch: 0,
     parameters: chainParametersOf({ protocol: DEFAULT_PROTOCOL }),
     validators: next === undefined ? [] : [VALIDATOR],
-    assets: assets.map((asset) => ({ asset, decimals: 0, issuer: ISSUER })),
-    balances: assets.flatMap((asset) => accounts.map((account) => ({ account, asset, amount: FUNDS }))),
+    assets: ASSETS.map((asset) => ({ asset, decimals: 0, issuer: ISSUER })),
+    balances: ASSETS.flatMap((asset) => accounts.map((account) => ({ account, asset, amount: FUNDS }))),
     plan: { name: "probe", sequence: 0, height: 0, modules: [plannedModuleOf(application.state.api, parameters)] },
   } as unknown as Genesis;
   const modules = [...REVISIONS, application, ...(next === undefined ? [] : [next])];

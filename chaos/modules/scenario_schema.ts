@@ -48,7 +48,7 @@ const counterexample = strict({
   parameters: z.record(z.string(), z.json()).exactOptional().describe("Of the application."),
   accounts: listOf(account, { what: "accounts", max: COUNTEREXAMPLE_LIMITS.operations })
     .default([])
-    .describe("They are funded at genesis, and so is every sender."),
+    .describe("They are funded at genesis, and any other sender just before its first operation."),
   blocks: listOf(block, { what: "blocks", max: COUNTEREXAMPLE_LIMITS.blocks }).describe("From height 1 on."),
 });
 

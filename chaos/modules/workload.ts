@@ -1,4 +1,4 @@
-/** The clients of declared modules, in the simulator and on real processes: four accounts that send drawn operations, open or sealed (DM2),
+/** The clients of declared modules, in the simulator and on real processes: a few accounts that send drawn operations, open or sealed (DM2),
  *  and those of an application's workload (DM11). */
 
 import type { WorkloadOperation } from "../../ledger/modules/chaos_definition.ts";
@@ -37,7 +37,7 @@ export function declaredGenesis(keys: Keys, modules: readonly DeclaredHooks[]): 
   const { modules: plan } = keys.scenario;
   if (plan === undefined) return undefined;
   const first = { name: "genesis", sequence: 0, height: 0, modules: plannedModulesOf(plan.genesis, keys, modules) };
-  return { spenders: declaredActorsOf(keys), sections: plan.genesis.length === 0 ? {} : { plan: first } };
+  return { spenders: declaredActorsOf(keys, modules), sections: plan.genesis.length === 0 ? {} : { plan: first } };
 }
 
 export function startDeclaredWorkload(context: WorkloadContext, modules: readonly DeclaredHooks[]): ModuleWorkload | undefined {
@@ -45,7 +45,7 @@ export function startDeclaredWorkload(context: WorkloadContext, modules: readonl
   const { modules: plan } = scenario;
   if (plan === undefined) return undefined;
   const { simulatedClient } = workload;
-  const [operator, ...senders] = declaredActorsOf(context) as [Actor, ...Actor[]];
+  const [operator, ...senders] = declaredActorsOf(context, modules) as [Actor, ...Actor[]];
   const applications = applicationsAmong(modules);
   // The spam of `fees` soon lifts prices above the floors, and validators would refuse an application's operations from then on (DM11).
   const offer = applications.length === 0 ? {} : { congestionFactor: PRICE_MULTIPLE_MAX };
@@ -130,7 +130,7 @@ export function createBundleDrawer(keys: Keys, modules: readonly DeclaredHooks[]
   const named = apisOf(choicesOf(keys.scenario.modules), modules);
   if (named.length === 0) return undefined;
   const stream = createStream(keys.scenario.seed, "declared bundles");
-  const accounts = declaredActorsOf(keys).map(({ account }) => account);
+  const accounts = declaredActorsOf(keys, modules).map(({ account }) => account);
   const drawer = createOperationDrawer({ stream, accounts, now: () => ({ height: 0, timeMs: 0 }) });
   return () => (stream.chance(0.6) ? drawer.operation(stream.pick(named)) : undefined);
 }

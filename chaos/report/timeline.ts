@@ -272,6 +272,7 @@ const GROUPS: Readonly<Record<Layer, FaultBand["group"]>> = {
   store: "disk",
   disk: "disk",
   clock: "clock",
+  outside: "process",
 };
 
 interface Bands {

@@ -8,6 +8,7 @@ import { matrixMistakes } from "./latency.ts";
 import { lastingAtWorst, nodeCountOf } from "./losses.ts";
 import type { Fault, FaultAction, MembersPlan, Scenario, Topology, Trigger } from "./manifest.ts";
 import type { Mistake } from "./mistake.ts";
+import { strategyNameOf } from "./strategies.ts";
 
 export { lastingHonest, nodeCountOf } from "./losses.ts";
 export type { Mistake };
@@ -218,6 +219,7 @@ function triggerMistakes(when: Trigger, path: string, { weights, phases }: Scena
 
 function actionMistakes({ action, targets }: Fault, path: string, count: number): Mistake[] {
   if ("validator" in action) return indexMistakes([action.validator], `${path}.validator`, count);
+  if (action.type === "custom") return [];
   if (action.type === "partition") {
     return action.groups.flatMap((group, index) => listMistakes(group, `${path}.groups[${index}]`, count));
   }
@@ -249,11 +251,11 @@ function byzantineMistakes({ byzantine, weights }: Scenario): Mistake[] {
   const seen = new Set<string>();
   return byzantine.flatMap(({ validator, strategy }, index) => {
     const mistakes = indexMistakes([validator], `byzantine[${index}].validator`, weights.length);
-    const key = `${validator} ${strategy}`;
+    const key = `${validator} ${strategyNameOf(strategy)}`;
     if (seen.has(key))
       mistakes.push({
         path: `byzantine[${index}]`,
-        message: `validator ${validator} has the strategy ${strategy} already: must be named once`,
+        message: `validator ${validator} has the strategy ${strategyNameOf(strategy)} already: must be named once`,
       });
     seen.add(key);
     return mistakes;

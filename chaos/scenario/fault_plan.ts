@@ -3,7 +3,7 @@
 import type { FaultAction } from "../faults/index.ts";
 import type { Targets } from "../faults/roles.ts";
 import type { ScheduleRule } from "./schedule.ts";
-import type { StrategyName } from "./strategies.ts";
+import type { StrategyFile, StrategyName } from "./strategies.ts";
 
 export type SaveContent = "proposal" | "vote" | "commit" | "timeout" | "admission" | "finality" | "block" | "shares" | "boundary";
 
@@ -44,7 +44,7 @@ export interface Fault {
 
 export interface ByzantineRole {
   readonly validator: number;
-  readonly strategy: StrategyName;
+  readonly strategy: StrategyName | StrategyFile;
   /** Chance that it acts in a view. */
   readonly chance: number;
   /** The views in which it acts, instead of `chance`. The shrinker uses this. */

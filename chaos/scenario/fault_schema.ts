@@ -21,11 +21,12 @@ import {
   validatorIndex,
   variants,
 } from "./fields.ts";
-import { MESSAGE_KINDS, STRATEGIES } from "./manifest.ts";
+import { isStrategyFile, MESSAGE_KINDS, STRATEGIES, STRATEGY_FILE, type StrategyFile } from "./manifest.ts";
 import { bytesPerSecond, duration, durationRange, probability, wholeDuration } from "./quantities.ts";
 import { scheduleSchema } from "./schedule.ts";
 
 const TIME_MS_MAX = 3_600_000;
+const PATH_LENGTH_MAX = 4_096;
 
 export const SAVE_CONTENTS = ["proposal", "vote", "commit", "timeout", "admission", "finality", "block", "shares", "boundary"] as const;
 
@@ -96,6 +97,10 @@ const messageName = strict({
   nth: integer(0, 1_000_000_000).default(0),
 });
 
+const identifier = z
+  .string({ error: "must be a name" })
+  .regex(/^[A-Za-z][\w-]{0,63}$/, { error: "must be one word of up to 64 letters and digits" });
+
 type Naming = Readonly<Record<keyof typeof INDICES, z.ZodType>>;
 type Shape = Readonly<Record<string, z.ZodType>>;
 
@@ -115,6 +120,8 @@ function schemaOfType(type: FieldType, naming: Naming): z.ZodType {
       return bytesPerSecond;
     case "message":
       return messageName;
+    case "identifier":
+      return identifier;
     case "delays":
       return listOf(delay, { what: "delays", max: 16 });
     // The JSON Schema defines the two common ranges only once.
@@ -203,10 +210,21 @@ export const timedFaultSchema = either([flatSchema, nestedSchema], (entry) => {
 });
 export type TimedFault = z.output<typeof timedFaultSchema>;
 
+const builtInStrategy = oneOf(STRATEGIES);
+const strategyFile = z
+  .string()
+  .max(PATH_LENGTH_MAX)
+  .regex(STRATEGY_FILE)
+  .describe("Your own file, which exports the result of defineStrategy as strategy.")
+  .transform((file) => file as StrategyFile);
+const strategy = either([builtInStrategy, strategyFile], (value) => (isStrategyFile(value) ? strategyFile : builtInStrategy)).meta({
+  id: "strategy",
+});
+
 const byzantineFields = {
   type: tag("byzantine").optional(),
   validator: validatorIndex,
-  strategy: oneOrMore(oneOf(STRATEGIES).meta({ id: "strategy" }), { what: "strategies", min: 1, max: STRATEGIES.length }),
+  strategy: oneOrMore(strategy, { what: "strategies", min: 1, max: STRATEGIES.length }),
   chance: probability.default(1).describe("The probability that it misbehaves in a view. Default: 100%."),
   views: listOf(viewOrHeight, { what: "views", max: 10_000 })
     .exactOptional()

@@ -13,7 +13,7 @@ export const nodeCountOf = ({ weights, builders, signers }: Nodes): number =>
 /** The nodes that a fault with `for: forever` takes: its validator, all outside the heaviest group of a partition, or the lighter end of
  *  its links. None for any other fault, and none while its roles are open. */
 export function takenForeverBy({ action, isPermanent, targets }: Fault, nodes: Nodes): readonly number[] {
-  if (isPermanent === undefined || targets !== undefined || action.type === "message") return [];
+  if (isPermanent === undefined || targets !== undefined || action.type === "message" || action.type === "custom") return [];
   if ("validator" in action) return [action.validator];
   const weightOf = (members: readonly number[]): number => members.reduce((sum, member) => sum + (nodes.weights[member] ?? 0), 0);
   if (action.type !== "partition") return weightOf(action.from) <= weightOf(action.to) ? action.from : action.to;

@@ -5,7 +5,7 @@ import { type DecodedText, decodeText } from "../../node/config/text_file.ts";
 import { FileTooLargeError, readWithinSync } from "../../storage/files/read_within.ts";
 import { SETTINGS_BYTES_MAX, sizeText } from "../../types/file_limits.ts";
 import { mapClusters } from "./clusters.ts";
-import type { ClusterPlan, Scenario } from "./manifest.ts";
+import { isStrategyFile, type Scenario } from "./manifest.ts";
 import { formatOf, mistakesText, readScenario } from "./read.ts";
 
 /** `mistakes`: one line each, `path: message`. */
@@ -27,12 +27,17 @@ export function readScenarioFile(file: string): ScenarioFileResult {
   };
   const read = readScenario(decoded.text, { format, readText: readMatrix });
   if (!read.ok) return { ok: false, mistakes: [...matrixErrors, ...mistakesText(read.mistakes).split("\n")] };
-  return { ok: true, scenario: mapClusters(read.scenario, (plan) => withFilesIn(path.dirname(file), plan)) };
+  return { ok: true, scenario: withFilesIn(path.dirname(file), read.scenario) };
 }
 
-function withFilesIn(directory: string, plan: ClusterPlan): ClusterPlan {
-  const builders = plan.builders?.map((each) => (each.file === undefined ? each : { ...each, file: path.resolve(directory, each.file) }));
-  return builders === undefined ? plan : { ...plan, builders };
+/** Makes the paths of builders and strategies absolute. */
+export function withFilesIn(directory: string, scenario: Scenario): Scenario {
+  const resolved = <File extends string>(file: File): File => path.resolve(directory, file) as File;
+  return mapClusters(scenario, (plan) => {
+    const builders = plan.builders?.map((each) => (each.file === undefined ? each : { ...each, file: resolved(each.file) }));
+    const byzantine = plan.byzantine.map((role) => (isStrategyFile(role.strategy) ? { ...role, strategy: resolved(role.strategy) } : role));
+    return { ...plan, byzantine, ...(builders && { builders }) };
+  });
 }
 
 function readText(file: string): DecodedText | undefined {

@@ -87,3 +87,13 @@ export const STRATEGIES = [
   ...FAST_STRATEGIES,
 ] as const;
 export type StrategyName = (typeof STRATEGIES)[number];
+
+/** The path of a user's file that exports `strategy`. It is absolute once the scenario is read. */
+export type StrategyFile = `${string}.${"ts" | "mts" | "js" | "mjs"}`;
+
+export const STRATEGY_FILE = /\.m?[tj]s$/;
+
+export const isStrategyFile = (strategy: unknown): strategy is StrategyFile => typeof strategy === "string" && STRATEGY_FILE.test(strategy);
+
+/** A file goes by its last part, so that a run has the same trace in any directory. */
+export const strategyNameOf = (strategy: StrategyName | StrategyFile): string => strategy.replace(/^.*[/\\]/s, "");

@@ -14,10 +14,15 @@ const FAULT_LINES_MAX = 20;
 export function describeVerdict(verdict: Verdict): readonly string[] {
   const { checks, faults } = verdict;
   const held = checks.filter(({ outcome }) => outcome === "held").map(({ name, count }) => `${name} ${numberText(count)}`);
+  const offenders = checks.flatMap((check) => (check.outcome === "held" ? (check.offenders ?? []) : []));
   const gaps = verdict.outcome === "inconclusive" ? gapsOf(verdict) : [];
   return [
     ...labelled("faults", faults[0]?.path === SEEDS_PATH ? wrapped(faults.map(describeCount)) : limited(faults.map(describeEffects))),
     ...labelled("held", wrapped(held)),
+    ...labelled(
+      "offenders",
+      offenders.map(({ validator, view, what }) => `validator ${validator} signed in view ${view}: ${what}`),
+    ),
     ...labelled("unchecked", describeChecks(checks, "unchecked")),
     ...labelled("violated", describeChecks(checks, "violated")),
     ...labelled("not tested", limited(gaps)),

@@ -6,8 +6,9 @@ import { isProcessOutage } from "../faults/traits.ts";
 import { describeFault } from "../report/describe_fault.ts";
 import { nameOf } from "../report/words.ts";
 import { byzantineEntriesOf, faultEntriesOf } from "../scenario/entries.ts";
-import type { BuilderPlan, BuilderStrategyName, Fault, Scenario, StrategyName } from "../scenario/manifest.ts";
+import type { BuilderPlan, BuilderStrategyName, ByzantineRole, Fault, Scenario, StrategyName } from "../scenario/manifest.ts";
 import type { SignerFaultType } from "../scenario/signer_plan.ts";
+import { isStrategyFile, strategyNameOf } from "../scenario/strategies.ts";
 import type { FaultEffects } from "./verdict.ts";
 
 /** What a driver has counted for one fault or strategy. */
@@ -78,7 +79,8 @@ const SIGNER_FAULT_UNITS: Readonly<Record<SignerFaultType, string>> = {
 
 export const HONEST_BUILDERS: readonly BuilderStrategyName[] = ["plain", "aggressive"];
 
-export const unitOfStrategy = (strategy: StrategyName): string => STRATEGY_UNITS[strategy] ?? STRATEGY_UNIT;
+export const unitOfStrategy = (strategy: ByzantineRole["strategy"]): string =>
+  (isStrategyFile(strategy) ? undefined : STRATEGY_UNITS[strategy]) ?? STRATEGY_UNIT;
 
 /** One item for each written fault, strategy, fault of a signer and builder that is Byzantine or runs a file, of one cluster of `clustersOf`. */
 export function effectsOf(scenario: Scenario, counts: EffectCounts): readonly FaultEffects[] {
@@ -88,7 +90,7 @@ export function effectsOf(scenario: Scenario, counts: EffectCounts): readonly Fa
     ...faultRowsOf(scenario.faults, counts),
     ...byzantine.map(({ validator, strategy, isOptional }, index) => ({
       path: `byzantine[${entries[index]}]`,
-      fault: `${nameOf(validator)} plays ${strategy}`,
+      fault: `${nameOf(validator)} plays ${strategyNameOf(strategy)}`,
       unit: unitOfStrategy(strategy),
       isOptional,
       counted: [counts.byzantine[index]],

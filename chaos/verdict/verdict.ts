@@ -12,8 +12,15 @@ export interface Counted {
   readonly unit: string;
 }
 
-export type Check = Counted & { readonly name: string } & (
-    | { readonly outcome: "held" }
+/** Two signatures of one validator that contradict each other. */
+export interface Offence {
+  readonly validator: number;
+  readonly view: number;
+  readonly what: string;
+}
+
+export type Check = Counted & { readonly name: string } /** `offenders`: of `expectedBreak`, the validators that broke agreement. */ & (
+    | { readonly outcome: "held"; readonly offenders?: readonly Offence[] }
     | { readonly outcome: "violated"; readonly kind: ViolationKind; readonly detail: string }
     /** `isRequired`: without this check the run is inconclusive. */
     | { readonly outcome: "unchecked"; readonly isRequired: boolean; readonly detail: string }

@@ -68,6 +68,9 @@ export function readCases(options: ChaosRunOptions, processScenarios = PROCESS_S
   return cases;
 }
 
+export const scenariosIn = (cases: readonly Case[]): readonly Scenario[] =>
+  cases.flatMap((each) => (each.type === "story" ? [] : each.scenario));
+
 export function readScenario(name: string, modules: readonly SimulatedModule[]): Scenario {
   return requireScenario(name, findScenario(name, modules));
 }
@@ -169,7 +172,10 @@ export function requirePlans(cases: readonly ScenarioCase[]): void {
     plan.ok ? [] : [[`${name} cannot run on real processes:`, ...plan.obstacles].join("\n  ")],
   );
   if (texts.length === 0) return;
-  throw new CommandFailure("usage", [...texts, "Nothing was started. --driver simulated runs all faults but deadName."].join("\n"));
+  throw new CommandFailure(
+    "usage",
+    [...texts, "Nothing was started. --driver simulated runs all faults but deadName and custom."].join("\n"),
+  );
 }
 
 /** The command that repeats a run. Simulated runs repeat exactly; real ones get the same faults at the same times. */

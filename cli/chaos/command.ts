@@ -2,6 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import process from "node:process";
+import { loadStrategyFiles } from "../../chaos/byzantine/strategy_files.ts";
 import { describeTally } from "../../chaos/modules/tally.ts";
 import { type JunitCase, renderJunit } from "../../chaos/report/junit.ts";
 import { renderChaosPage } from "../../chaos/report/summary/page.ts";
@@ -11,7 +12,7 @@ import { exitCodeOfVerdicts } from "../../chaos/verdict/verdict.ts";
 import { CommandFailure, messageOf } from "../../command/failure.ts";
 import { createOutput, type Output } from "../../command/output.ts";
 import type { ProcessScenario } from "../../testnet/scenarios/process_scenarios/scenario.ts";
-import { type Case, readCases } from "./cases.ts";
+import { type Case, readCases, scenariosIn } from "./cases.ts";
 import { withKeptFiles } from "./kept_case.ts";
 import type { ChaosRunOptions } from "./options.ts";
 import { type CaseRun, type Endings, runCase, type ScenarioResult } from "./run_case.ts";
@@ -50,6 +51,7 @@ export async function runCases(
   { output, warn, ...endings }: Endings & { readonly output: Output; readonly warn: (text: string) => void },
 ): Promise<readonly CaseRun[]> {
   const { driver, junitFile, reportFile, historyFile } = options;
+  await loadStrategyFiles(scenariosIn(cases));
   for (const file of [junitFile, reportFile, historyFile]) if (file !== undefined) write(file, "");
   const runs: CaseRun[] = [];
   const junit: JunitCase[] = [];

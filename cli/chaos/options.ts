@@ -13,6 +13,7 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../co
 import type { RuntimeChoice } from "../../command/runtimes.ts";
 import type { TestnetModule } from "../../testnet/modules/module_testnet.ts";
 import { REGIONS_OPTION, type RegionsChoice, regionsOf } from "../../testnet/options/regions.ts";
+import type { CustomFaults } from "../../testnet/scenarios/custom_faults.ts";
 import type { ClientSuite } from "../../testnet/scenarios/recorded/suite.ts";
 
 const DRIVERS = ["process", "simulated"] as const;
@@ -44,6 +45,7 @@ export type ChaosRunOptions = ChaosOptions &
   LoadedChoice & {
     /** The clients and checkers of `runScenario`. */
     readonly suite?: ClientSuite | undefined;
+    readonly customFaults?: CustomFaults | undefined;
     /** Called only for a scenario with several clusters, or with the workload of modules. */
     readonly loadTestnetModules?: () => Promise<readonly TestnetModule[]>;
   };

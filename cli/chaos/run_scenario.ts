@@ -1,44 +1,35 @@
 /** CF22 `runScenario`: `sealstone chaos` for one scenario, inside another program and around its clients. It prints nothing, handles no
  *  signal and never ends the process. */
 
-import { fileURLToPath } from "node:url";
 import type { Checker } from "../../chaos/history/checker.ts";
 import { KEYWORD } from "../../chaos/history/edn.ts";
 import { loadChoice, withChosen } from "../../chaos/modules/choice.ts";
+import { clustersOf } from "../../chaos/scenario/clusters.ts";
 import { purposeIn } from "../../chaos/scenario/library.ts";
 import type { Scenario } from "../../chaos/scenario/manifest.ts";
-import { mistakesText } from "../../chaos/scenario/read.ts";
-import { parseScenario } from "../../chaos/scenario/schema.ts";
 import { CommandFailure, usageFailure } from "../../command/failure.ts";
 import type { Output } from "../../command/output.ts";
 import { OWN_RUNTIME } from "../../command/runtimes.ts";
 import { MODULES } from "../../modules/index.ts";
+import { findFaultMistake } from "../../testnet/faults/definition.ts";
 import { loadTestnetModules } from "../../testnet/modules/module_testnet.ts";
 import { releaseRunningClock } from "../../testnet/processes/running_time.ts";
+import type { CustomFaults } from "../../testnet/scenarios/custom_faults.ts";
 import { CLIENTS_MAX, type ClientSuite } from "../../testnet/scenarios/recorded/suite.ts";
 import { assert } from "../../types/assert.ts";
-import { meantHint } from "../../types/near.ts";
+import { argumentsOf, requireKnownKeys, scenarioOfObject, textOf } from "../call_options.ts";
 import { readScenario, requirePlans, type ScenarioCase, scenarioCaseOf } from "./cases.ts";
 import { describeResult, runCases } from "./command.ts";
 import { type ChaosOptions, type ChaosRunOptions, parseChaosOptions } from "./options.ts";
 import { ScenarioFailure, type ScenarioOptions, type ScenarioRun } from "./scenario_options.ts";
 
 /** The options that the command has too. */
-const FLAGS = [
-  "application",
-  "builder",
-  "module",
-  "seed",
-  "runtime",
-  "finality",
-  "allowInconclusive",
-  "keep",
-  "report",
-  "junit",
-  "history",
-];
+const FLAGS = {
+  values: ["application", "builder", "module", "seed", "runtime", "finality", "report", "junit", "history"],
+  switches: ["allowInconclusive", "keep"],
+};
 const CLIENT_KEYS = ["checkers", "setUp", "pauseMsMax", "callDeadlineMs", "history"] as const;
-const KEYS = [...new Set(["scenario", "clients", ...CLIENT_KEYS, ...FLAGS, "onProgress", "signal"])];
+const KEYS = [...new Set(["scenario", "clients", "faults", ...CLIENT_KEYS, ...FLAGS.values, ...FLAGS.switches, "onProgress", "signal"])];
 const TIME_MS_MAX = 3_600_000;
 
 export async function runOwnScenario(given: ScenarioOptions): Promise<ScenarioRun> {
@@ -63,19 +54,42 @@ export async function runOwnScenario(given: ScenarioOptions): Promise<ScenarioRu
 
 /** Starts nothing. Throws CommandFailure "usage". */
 export async function prepareScenario(given: ScenarioOptions): Promise<{ readonly each: ScenarioCase; readonly options: ChaosRunOptions }> {
-  const unknown = Object.keys(Object(given)).find((key) => !KEYS.includes(key));
-  if (unknown !== undefined)
-    throw usageFailure(`runScenario has no option "${unknown}"${meantHint(unknown, KEYS)}; it takes ${KEYS.join(", ")}`);
+  requireKnownKeys(given, { caller: "runScenario", keys: KEYS });
   if (typeof given?.scenario !== "string" && (typeof given?.scenario !== "object" || given.scenario === null))
     throw usageFailure('runScenario needs a scenario: a name, a file or an object, as in runScenario({ scenario: "halves" })');
   const suite = suiteOf(given);
+  const customFaults = customFaultsOf(given);
   const flags = flagsOf(given);
-  const options = { ...flags, ...(await loadChoice(MODULES, flags)), suite, loadTestnetModules: () => loadTestnetModules(MODULES) };
+  const options = {
+    ...flags,
+    ...(await loadChoice(MODULES, flags)),
+    suite,
+    customFaults,
+    loadTestnetModules: () => loadTestnetModules(MODULES),
+  };
   const { name, purpose, scenario } = sourceOf(given.scenario, options);
   const planned = scenarioCaseOf({ name, purpose, scenario: suite === undefined ? scenario : withClients(scenario, options) }, options);
   requirePlans([planned]);
+  const scheduled = clustersOf(scenario).flatMap(({ faults }) =>
+    faults.flatMap(({ action }) => (action.type === "custom" ? action.name : [])),
+  );
+  const idle = Object.keys(customFaults).find((own) => !scheduled.includes(own));
+  if (idle !== undefined)
+    throw usageFailure(`the scenario never begins the fault ${idle}; add { type: "custom", name: "${idle}" } to its faults`);
   // No command has the clients, or a scenario that is an object.
   return { each: { ...planned, replayCommand: `the same call of runScenario, with seed: ${planned.scenario.seed}` }, options };
+}
+
+function customFaultsOf({ faults = {} }: ScenarioOptions): CustomFaults {
+  if (typeof faults !== "object" || faults === null || Array.isArray(faults))
+    throw usageFailure(
+      "faults must have a result of defineFault for each name, as in { dropDatabase }; the scenario says when each begins",
+    );
+  for (const [name, fault] of Object.entries(faults)) {
+    const mistake = findFaultMistake(fault);
+    if (mistake !== undefined) throw usageFailure(`faults.${name}: ${mistake}`);
+  }
+  return faults;
 }
 
 function suiteOf(given: ScenarioOptions): ClientSuite | undefined {
@@ -102,16 +116,7 @@ function suiteOf(given: ScenarioOptions): ClientSuite | undefined {
 
 /** Reads them as the command does. */
 function flagsOf(given: ScenarioOptions): ChaosOptions {
-  const args = Object.entries(given).flatMap(([name, value]: [string, unknown]) => {
-    if (!FLAGS.includes(name) || value === undefined) return [];
-    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    const isSwitch = name === "keep" || name === "allowInconclusive";
-    if (isSwitch && typeof value === "boolean") return value ? [flag] : [];
-    if (!isSwitch && (typeof value === "string" || typeof value === "number" || value instanceof URL)) return [`${flag}=${textOf(value)}`];
-    throw usageFailure(
-      `${name} must be ${isSwitch ? "true or false" : "a text, a number or a file URL; validators load files themselves"}`,
-    );
-  });
+  const args = argumentsOf(given, FLAGS);
   try {
     const parsed = parseChaosOptions(["--scenario=given", ...args], OWN_RUNTIME);
     assert(parsed.type === "run", "these flags ask for a run");
@@ -121,16 +126,13 @@ function flagsOf(given: ScenarioOptions): ChaosOptions {
   }
 }
 
-const textOf = (value: string | number | URL): string => (`${value}`.startsWith("file:") ? fileURLToPath(`${value}`) : `${value}`);
-
 function sourceOf(source: ScenarioOptions["scenario"], { modules }: ChaosRunOptions): Pick<ScenarioCase, "name" | "purpose" | "scenario"> {
   if (typeof source === "string" || source instanceof URL) {
     const name = textOf(source);
     return { name, scenario: readScenario(name, modules), purpose: purposeIn(name, modules) };
   }
-  const parsed = parseScenario(source);
-  if (!parsed.ok) throw usageFailure(`the object is no scenario:\n${mistakesText(parsed.mistakes)}`.replaceAll("\n", "\n  "));
-  return { name: parsed.scenario.name, purpose: "", scenario: parsed.scenario };
+  const scenario = scenarioOfObject(source);
+  return { name: scenario.name, purpose: "", scenario };
 }
 
 /** Random operations would change the state behind the history's back, so there are none. */

@@ -3,6 +3,7 @@
 import type { Checker } from "../../chaos/history/checker.ts";
 import type { History } from "../../chaos/history/history.ts";
 import type { Verdict } from "../../chaos/verdict/verdict.ts";
+import type { CustomFault } from "../../testnet/faults/definition.ts";
 import type { ScenarioClient, ScenarioCluster } from "../../testnet/scenarios/recorded/suite.ts";
 
 /** Files are paths or file URLs. A relative path starts at the working directory. */
@@ -14,6 +15,8 @@ export interface ScenarioOptions<Input = unknown, Output = unknown> {
   readonly clients?: readonly ScenarioClient[] | undefined;
   /** Each gets the history of the clients' calls, and appears in the verdict as `history.NAME`. */
   readonly checkers?: Readonly<Record<string, Checker<Input, Output>>> | undefined;
+  /** Your own faults from `defineFault`. The scenario schedules each by its name, as in `{ type: "custom", name: "dropDatabase" }`. */
+  readonly faults?: Readonly<Record<string, CustomFault>> | undefined;
   /** Is awaited once blocks are final, before clients and faults begin. Start your own services here. */
   readonly setUp?: ((cluster: ScenarioCluster) => unknown) | undefined;
   /** Each call waits for a random time up to this before it is invoked. Defaults to 100. */
@@ -49,7 +52,7 @@ export interface ScenarioOptions<Input = unknown, Output = unknown> {
 
 export interface ScenarioRun {
   readonly verdict: Verdict;
-  /** The verdict for people, as `sealstone chaos` prints it. */
+  /** The verdict for people, as the command prints it. */
   readonly text: string;
   /** Empty without clients. */
   readonly history: History;
@@ -57,14 +60,15 @@ export interface ScenarioRun {
   readonly keptDirectory: string | undefined;
 }
 
-/** What `runScenario` rejects with if a check is violated, or the run is inconclusive. Its message is the verdict. */
+/** What `runScenario` and `simulate` reject with if a check is violated, or the run is inconclusive. Its message is the verdict. */
 export class ScenarioFailure extends Error {
   override readonly name = "ScenarioFailure";
   /** It is not enumerable, since test runners would print the whole history. */
   declare readonly run: ScenarioRun;
 
   constructor(run: ScenarioRun) {
-    super(run.keptDirectory === undefined ? run.text : `${run.text}\n  kept: ${run.keptDirectory}`);
+    const { text, keptDirectory } = run;
+    super(keptDirectory === undefined || text.includes(keptDirectory) ? text : `${text}\n  kept: ${keptDirectory}`);
     Object.defineProperty(this, "run", { value: run });
   }
 }

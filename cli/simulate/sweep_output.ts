@@ -168,6 +168,7 @@ function describeCounts(sweeps: readonly Sweep[]): string {
 }
 
 function replayCommand(plan: LoadedPlan, { seed, file }: SweepCase, more = ""): string {
+  if (plan.isOfObject === true) return `the same call of simulate, with seed: ${seed}${more === "" ? "" : " and shrink: true"}`;
   const combined = plan.hasConsensus ? "--combined " : "--combined --no-consensus ";
   const family = plan.epochs ? "--epochs " : plan.attacks ? "--attacks " : plan.leases ? "--leases " : plan.combined ? combined : "";
   const what =

@@ -17,8 +17,15 @@ import { SweepOutput } from "./sweep_output.ts";
 
 const WORKER_FILE = new URL("../../scripts/simulate_thread.ts", import.meta.url);
 
+interface SweepParts {
+  readonly choice: LoadedChoice;
+  readonly output: Output;
+  /** Ends the sweep before its next run, with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** Returns the exit code. */
-export async function runSweeps(given: CasePlan, choice: LoadedChoice, output: Output): Promise<number> {
+export async function runSweeps(given: CasePlan, { choice, output, signal }: SweepParts): Promise<number> {
   const plan: LoadedPlan = { ...given, ...choice };
   const expectedOperations = plan.everyOperation ? operationNamesOf(combinedModulesOf(plan.modules)) : [];
   const perSweep = casesPerSweep(plan);
@@ -47,6 +54,7 @@ export async function runSweeps(given: CasePlan, choice: LoadedChoice, output: O
     for (const [position, sweep] of sweeps.entries()) {
       printer.begin(() => caseAt(plan, position * perSweep));
       while (sweep.runs < perSweep) {
+        signal?.throwIfAborted();
         const startedMs = performance.now();
         const taken = await jobs.take();
         wallMs += performance.now() - startedMs;

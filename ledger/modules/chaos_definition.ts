@@ -45,7 +45,7 @@ export type BlockEvent<A extends ModuleApi = ModuleApi> = {
 /** On a cluster the state is some blocks old, as a real client's is. */
 export interface WorkloadContext<A extends ModuleApi = ModuleApi, Memory = unknown> extends ApplicationState<A> {
   readonly random: Random;
-  /** The funded accounts that the run can sign for. */
+  /** The funded accounts that the run can sign for: six in `simulate` and `chaos`. The search also sends as any other account. */
   readonly accounts: readonly [AccountId, ...AccountId[]];
   /** What `memory` has returned for this chain. */
   readonly memory: Memory;

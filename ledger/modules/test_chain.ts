@@ -20,10 +20,11 @@ import { accountAt, type ChainRoutines, NO_DEPOSITS, Run, revisionBeside } from 
 export { accountAt, type ChainRoutines };
 
 export interface TestChain<A extends ModuleApi = ModuleApi> {
-  /** The operations of the account with this name. Each runs in a new block, and returns "ok" or the name of its error. If a handler
+  /** The operations of the account with this name or id. Each runs in a new block, and returns "ok" or the name of its error. If a handler
    *  throws, the call throws too, with the handler's stack; a real chain goes on with the result `handlerFailed`. */
   as(name: string): { readonly [K in keyof A["operations"]]: (input: ValuesOf<A["operations"][K]>) => string };
-  /** The id of the account with this name. Each of up to 256 names starts with 1,000,000 units of the fee asset. */
+  /** The id of the account with this name. Each of up to 256 names starts with 1,000,000 units of the fee asset. An id stands for itself,
+   *  and gets as much just before its first operation. */
   account(name: string): AccountId;
   balanceOf(name: string): bigint;
   readonly tables: TableReaders<A>;

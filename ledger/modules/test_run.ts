@@ -21,7 +21,7 @@ import { type PlannedModule, planOperations, planSigningBytes } from "../../type
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { isRevised, LATEST_REVISION } from "../../types/revisions.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
-import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
+import { buildTransaction, OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
 import { createLedger, type Ledger, type LedgerOptions } from "../ledger.ts";
 import { applicationState, type DefinedApplication, isApplication, versionsOf } from "./application.ts";
 import { type ActiveModule, implement, type ModuleState } from "./interface.ts";
@@ -40,6 +40,7 @@ const seedOf = (name: string): Uint8Array => sha256(asciiBytes(`sealstone test c
 /** The account of the first, second and later name that a test uses, from 0. For parameters, which are chosen before the chain exists. */
 export const accountAt = (index: number): AccountId => toHex(seedOf(`account ${index}`));
 const VALIDATOR_SEED = seedOf("validator");
+const ISSUER: AccountId = toHex(seedOf("issuer"));
 
 /** Without deposits the revision module holds no funds. A module with its id or name replaces it. */
 export function revisionBeside(others: readonly ModuleApi[], revision = LATEST_REVISION): readonly ModuleState[] {
@@ -175,13 +176,24 @@ export class Run {
     return parsed.transaction;
   }
 
+  /** The issuer's transaction for a new sender that genesis has not funded. Its account may be open already, which does no harm. */
+  #fundingOf(account: AccountId): readonly ParsedTransaction[] {
+    if (this.consortium !== undefined || this.#nonces.has(account) || account === ISSUER) return [];
+    if (this.genesis.balances.some((each) => each.account === account)) return [];
+    const open = { kind: OPERATION_KINDS.openAccount, flags: 0, index: 0, asset: FEE_ASSET, account, amount: 0n, reference: 0 };
+    const transaction = this.#transactionOf(ISSUER, [open, { ...open, kind: OPERATION_KINDS.transfer, amount: BALANCE }]);
+    this.#nonces.set(ISSUER, transaction.nonce + 1);
+    return [transaction];
+  }
+
   send(sender: AccountId, content: readonly Operation[] | MemberOperation): string {
     const transaction = this.#transactionOf(sender, content);
     const checked = this.consortium && this.ledger.check(transaction, 0n, "present");
     if (checked?.ok === false) return checked.refusal.code;
     const operations = "type" in content ? [] : content;
+    const funding = this.#fundingOf(sender);
     this.#nonces.set(sender, transaction.nonce + 1);
-    const [receipt] = this.execute([transaction]).receipts;
+    const receipt = this.execute([...funding, transaction]).receipts[funding.length];
     assert(receipt !== undefined, "each transaction has a receipt");
     const code = receipt.operationCodes[0] ?? receipt.code;
     return (
@@ -221,7 +233,7 @@ function genesisOf(modules: readonly PlannedModule[], heartbeatMs: number): Gene
       builderBondMin: 0n,
     },
     validators: [validator],
-    assets: [{ asset: FEE_ASSET, decimals: 0, issuer: toHex(seedOf("issuer")) }],
+    assets: [{ asset: FEE_ASSET, decimals: 0, issuer: ISSUER }],
     balances: Array.from({ length: ACCOUNTS_MAX }, (_, index) => ({ account: accountAt(index), asset: FEE_ASSET, amount: BALANCE })),
     plan: { name: "genesis", sequence: 0, height: 0, modules: modules.toSorted((left, right) => left.id - right.id) },
   };

@@ -1,8 +1,16 @@
-/** `sealstone/engine`: what an application, its tests and a builder import. It loads in browsers, so a page can share the declaration. */
+/** `sealstone/engine`: what an application, its tests, a builder and a Byzantine strategy import. It loads in browsers, so a page can share the declaration. */
 
 import type { DefinedApplication } from "../../ledger/modules/application.ts";
 import type { TestChain, TestChainOptions } from "../../ledger/modules/test_chain.ts";
 
+export {
+  defineStrategy,
+  type ReceiveContext,
+  type SendContext,
+  type StrategyContext,
+  type StrategyDefinition,
+  type StrategyMessage,
+} from "../../chaos/byzantine/definition.ts";
 export { sha256 } from "../../crypto/application_hash.ts";
 export {
   type BlockOffer,

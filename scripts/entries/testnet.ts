@@ -1,7 +1,8 @@
 /** `sealstone/testnet`: starts real validators on this machine from a program or a test, which can then break them, or runs a
- *  chaos scenario around its clients. */
+ *  chaos scenario around its clients, or runs the simulator. */
 
 import type { ScenarioOptions, ScenarioRun } from "../../cli/chaos/scenario_options.ts";
+import type { SimulationOptions } from "../../cli/simulate/simulate_options.ts";
 import { exemptLoopbackFromProxy } from "../../command/proxy.ts";
 import { requireSupportedPlatform } from "../../node/operator/platform.ts";
 import type { EmbeddedOptions, Testnet } from "../../testnet/embedded.ts";
@@ -18,7 +19,9 @@ export type { Check, Verdict } from "../../chaos/verdict/verdict.ts";
 export { ScenarioFailure, type ScenarioOptions, type ScenarioRun } from "../../cli/chaos/scenario_options.ts";
 export type { LiveStatus } from "../../testnet/control/status.ts";
 export type { ActiveFault, Testnet, TestnetAccount, TestnetCluster } from "../../testnet/embedded.ts";
+export { type CustomFault, type CustomFaultContext, defineFault } from "../../testnet/faults/definition.ts";
 export type { ClientContext, ScenarioClient, ScenarioCluster } from "../../testnet/scenarios/recorded/suite.ts";
+export type { SimulationOptions };
 
 /** The options of `sealstone testnet up`. */
 export interface TestnetOptions extends EmbeddedOptions {
@@ -153,4 +156,11 @@ export async function startTestnet(options: TestnetOptions = {}): Promise<Testne
 export async function runScenario<Input = unknown, Output = unknown>(options: ScenarioOptions<Input, Output>): Promise<ScenarioRun> {
   await requireSupportedPlatform();
   return (await import("../../cli/chaos/run_scenario.ts")).runOwnScenario(options as ScenarioOptions);
+}
+
+/** Runs seeds or a scenario in the deterministic simulator, as `sealstone simulate` does. Resolves if the verdict is held, and rejects with
+ *  `ScenarioFailure`, whose `run` has the verdict, if it is violated or inconclusive. It blocks this thread for one seed at a time. */
+export async function simulate(options: SimulationOptions = {}): Promise<ScenarioRun> {
+  await requireSupportedPlatform();
+  return (await import("../../cli/simulate/simulate.ts")).simulateInProgram(options);
 }

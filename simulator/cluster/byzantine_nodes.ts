@@ -3,7 +3,11 @@
 
 import { type ByzantineMachine, createByzantineValidator } from "../../chaos/byzantine/byzantine_validator.ts";
 import type { ByzantineContext } from "../../chaos/byzantine/strategy.ts";
+import type { FileParts } from "../../chaos/byzantine/strategy_files.ts";
+import { type HostReadListener, withHostReads } from "../../chaos/modules/host_reads.ts";
+import { WATCHDOG } from "../../chaos/modules/watchdog.ts";
 import { nodeCountOf } from "../../chaos/scenario/check.ts";
+import { isStrategyFile } from "../../chaos/scenario/strategies.ts";
 import type { TraceEventOf } from "../../chaos/trace/events.ts";
 import type { Fixture } from "../../chaos/workload/fixture.ts";
 import type { ReplicaStatus } from "../../engine/replica/interface.ts";
@@ -75,6 +79,7 @@ export function createByzantineNodes(parts: {
       roles,
       shared,
       status,
+      files: filePartsOf(host),
       colluders: colludersOf(fixture),
       aggregate: fixture.bls.aggregate,
       get self() {
@@ -115,6 +120,23 @@ export function createByzantineNodes(parts: {
     },
   };
 }
+
+function filePartsOf({ scheduler, fixture }: Host): FileParts {
+  // Asking for the observer switches the watchdog on, which costs time.
+  const observe = fixture.scenario.byzantine.some(({ strategy }) => isStrategyFile(strategy)) ? WATCHDOG.observer() : undefined;
+  return {
+    // A throw from within the hook would only halt the Byzantine validator, and the run would pass.
+    onError: (error) =>
+      scheduler.after(0, () => {
+        throw error;
+      }),
+    observe: observe && ((what, act) => observe({ what }, () => withHostReads(refuseHostRead, act))),
+  };
+}
+
+const refuseHostRead: HostReadListener = ({ call }) => {
+  throw new Error(`it calls ${call}, so a run would not repeat. Use random and view of its context`);
+};
 
 /** The Byzantine builders, whose keys Byzantine validators may use. */
 function colludersOf({ scenario, builderSecretKeys, ed25519 }: Fixture): ByzantineContext["colluders"] {

@@ -94,6 +94,7 @@ export const SIMULATED_FAULTS: { readonly [Name in FaultName]: Simulation<FaultA
   },
   // The simulator has no connections, so a frozen connection is the same as a stalled link.
   freeze: { begin: (action, context) => onMessages.begin({ ...action, type: "stall" }, context), end: endInNetwork, meter: meterMessages },
+  custom: unsupported("needs runScenario: the simulator cannot run your own system"),
   deadName: unsupported("needs chaos --kernel: simulated validators have no names"),
   kill: killed,
   powerCut: killed,

@@ -4,8 +4,11 @@
  *  They use the validator's own keys, links and machine state. Colluding strategies know the other colluding validators, and their shared
  *  memory is replicated between the processes. */
 
+import process from "node:process";
 import type { ByzantineParts } from "../../chaos/byzantine/byzantine_validator.ts";
 import type { ByzantineSealing } from "../../chaos/byzantine/strategy.ts";
+import { isStrategyFile } from "../../chaos/scenario/strategies.ts";
+import { reportFailure } from "../../command/failure.ts";
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
 import type { Machine } from "../../node/machine/machine.ts";
 import { assert } from "../../types/assert.ts";
@@ -108,6 +111,7 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
     status: () => machine.replica.status,
     sealing: sealingOf(machine, standpoint),
     colluders: [],
+    files: { onError: exitWith },
     aggregate: machine.identity.bls.aggregate,
     send(to, message, delayMs) {
       const link = standpoint.linkOf(to);
@@ -136,6 +140,8 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
         return tell("is honest again");
       }
       const { createByzantineValidator } = await import("../../chaos/byzantine/byzantine_validator.ts");
+      const { loadStrategyFile } = await import("../../chaos/byzantine/strategy_files.ts");
+      for (const { action } of own) if (isStrategyFile(action.strategy)) await loadStrategyFile(action.strategy).catch(exitWith);
       await joined;
       // The requested strategies may have changed while these were loading.
       if (wanted !== ids) return;
@@ -148,6 +154,9 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
     },
   };
 }
+
+/** A validator whose strategy is broken must not go on as an honest one, or a run would pass that tested nothing. */
+const exitWith = (error: unknown): never => process.exit(reportFailure(error));
 
 function sealingOf({ identity, keygen }: Machine, standpoint: Standpoint): ByzantineSealing | undefined {
   const { sealing, keys } = identity;

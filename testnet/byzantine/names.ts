@@ -1,6 +1,13 @@
 /** Reads strategy names on the command line, where any spelling and any unambiguous prefix will do. */
 
-import { FAST_STRATEGIES, STRATEGIES, type StrategyName } from "../../chaos/scenario/manifest.ts";
+import {
+  FAST_STRATEGIES,
+  isStrategyFile,
+  STRATEGIES,
+  type StrategyFile,
+  type StrategyName,
+  strategyNameOf,
+} from "../../chaos/scenario/manifest.ts";
 import { snakeCase, suggestionFor } from "../../chaos/scenario/spelling.ts";
 import { CommandFailure } from "../../command/failure.ts";
 
@@ -20,15 +27,16 @@ const LATER_STRATEGIES: readonly StrategyName[] = [
 ];
 
 /** The spelling in `status`, which scripts may match. */
-export const typedName = (name: StrategyName): string => snakeCase(name);
+export const typedName = (name: StrategyName | StrategyFile): string => (isStrategyFile(name) ? strategyNameOf(name) : snakeCase(name));
 
 /** Parses a comma-separated list; "honest" gives an empty one. Throws CommandFailure "usage" with suggestions. */
-export function strategiesOf(text: string): readonly StrategyName[] {
+export function strategiesOf(text: string): readonly (StrategyName | StrategyFile)[] {
   if (text.toLowerCase() === HONEST) return [];
   return [...new Set(text.split(",").map(strategyOf))];
 }
 
-function strategyOf(text: string): StrategyName {
+function strategyOf(text: string): StrategyName | StrategyFile {
+  if (isStrategyFile(text)) return text;
   const typed = bare(text);
   const exact = STRATEGIES.find((name) => bare(name) === typed);
   if (exact !== undefined) return exact;

@@ -33,6 +33,8 @@ export interface KeptTestnet {
 }
 
 const RESPONSE_MS = 100;
+/** The others need a scenario, or the simulator. */
+const TYPED_STRATEGIES = STRATEGIES.filter((name) => name !== "scheduled" && name !== "uncheckedBatches");
 
 /** The directory must have been claimed. Nothing starts before `testnet.start`. TN25: if this throws, the directory is gone. */
 export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> {
@@ -111,7 +113,7 @@ async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, 
         isHealthy: testnet.isHealthy,
         control: {
           token: group?.dashboardToken ?? randomBytes(32).toString("hex"),
-          strategies: STRATEGIES.filter((name) => name !== "scheduled" && name !== "uncheckedBatches").map(typedName),
+          strategies: [...(options.strategyFiles ?? []), ...TYPED_STRATEGIES].map(typedName),
           perform: performWords,
         },
       });

@@ -10,6 +10,7 @@ import { type RuntimeChoice, runtimeOf } from "../../command/runtimes.ts";
 import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { assert } from "../../types/assert.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { type StrategiesChoice, withKnownStrategies } from "../byzantine/strategy_option.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
 import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
@@ -42,7 +43,14 @@ import { untilSealing } from "./sealing_wait.ts";
 import type { LiveStatus } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
-export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, SignersChoice, FinalityChoice, RevisionChoice, RegionsChoice {
+export interface LiveOptions
+  extends LiveModulesOptions,
+    SignaturesChoice,
+    SignersChoice,
+    FinalityChoice,
+    RevisionChoice,
+    RegionsChoice,
+    StrategiesChoice {
   readonly name: string;
   readonly directory: string;
   readonly application: ApplicationName;
@@ -184,6 +192,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   }
 
   async function start(): Promise<LiveStatus> {
+    for (const file of options.strategyFiles ?? []) await (await import("../../chaos/byzantine/strategy_files.ts")).loadStrategyFile(file);
     options.onProgress(`starting ${count} validators`);
     const files = await (options.isClosed === true ? guests.startClosed(builders, cluster.start) : cluster.start());
     networkFiles = files;
@@ -233,7 +242,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         };
       }
       case "fault":
-        faults.set(command);
+        faults.set(withKnownStrategies(command, options.strategyFiles ?? []));
         options.onFaults(faults.active);
         for (let index = 0; index < count; index++) if (faults.isByzantine(index)) load?.resubmit(index);
         return { done: outcomeOf(command) };

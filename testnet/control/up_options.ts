@@ -8,6 +8,7 @@ import { OWN_RUNTIME, type RuntimeChoice } from "../../command/runtimes.ts";
 import { BUILDER_OPTION } from "../../node/builder/file_option.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { consortium } from "../../types/modules/consortium.ts";
+import { STRATEGY_OPTION, type StrategiesChoice, strategiesChoiceOf } from "../byzantine/strategy_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
@@ -33,6 +34,7 @@ export interface HostPlan
     ClustersChoice,
     ClosedChoice,
     RegionsChoice,
+    StrategiesChoice,
     PlannedWorkload,
     VenueChoice {
   readonly name: string;
@@ -77,6 +79,7 @@ export const UP_OPTIONS = {
     about: `registered builders that bid for blocks and take bundles, up to ${BUILDERS_MAX} (default: 0)`,
   },
   ...BUILDER_OPTION,
+  ...STRATEGY_OPTION,
   load: {
     type: "string",
     value: "N",
@@ -132,6 +135,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     ...(candidates > 0 && { candidates }),
     ...regionsOf(values, values.venue === undefined ? validators : undefined),
     ...builders,
+    ...strategiesChoiceOf(values),
     load: integerOf(values.load, { name: "--load", min: 0, max: LIVE_LOAD_MAX, fallback: isPlain ? DEFAULT_LOAD : 0 }),
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     receipts: receiptsOf(values, network),

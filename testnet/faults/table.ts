@@ -5,6 +5,7 @@ import { type Unsupported, unsupported } from "../../chaos/faults/define.ts";
 import { type FaultAction, type FaultName, type FaultNameIn, faultOf } from "../../chaos/faults/index.ts";
 import { planDeadName, planDestroyedSockets, planPacketLoss, planPowerCut } from "../kernel/kinds.ts";
 import { brokenKind, freezeKind } from "./kinds/connections.ts";
+import { planCustom } from "./kinds/custom.ts";
 import { diskErrorKind, insideKind } from "./kinds/inside.ts";
 import type { FaultKind, FaultPlan } from "./kinds/kind.ts";
 import { linkKind } from "./kinds/links.ts";
@@ -51,6 +52,7 @@ const PROCESS_FAULTS: { readonly [Name in FaultName]: Row<Name> } = {
   slowDisk: insideKind({ noEffect: "no write of its validator was slowed" }),
   clockSkew: insideKind({ noEffect: "no reading of its validator's clock was changed" }),
   clockDrift: SIMULATED,
+  custom: { live: IN_FILES, plan: planCustom },
 };
 
 /** Its functions take only the fault of this name. */

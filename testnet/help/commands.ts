@@ -86,7 +86,7 @@ const ARGUMENTS: Readonly<Partial<Record<FieldType["kind"] | "links" | "strategy
   chance: ["CHANCE", "the share of messages, such as 30%"],
   bytesPerSecond: ["RATE", "bytes per second, such as 100kB"],
   validator: ["VALIDATOR", "its index, counted from 0"],
-  strategy: ["STRATEGY", `one or several, with commas between them: ${[...STRATEGIES, HONEST].join(", ")}`],
+  strategy: ["STRATEGY", `one or several, with commas between them: ${[...STRATEGIES, HONEST].join(", ")}, or a file of up --strategy`],
 };
 
 const OPTIONS = {

@@ -23,6 +23,7 @@ export interface Seen {
   readonly ids: number[];
   outages: number;
   storeChanges: number;
+  counted: number;
   /** Also true if there was nothing to inject it into. */
   isLifted: boolean;
   failure?: string;
@@ -87,11 +88,12 @@ function countStrategies(testnet: CountedTestnet, plan: CountedPlan): Pick<Effec
 
 /** The effects so far of a fault that has begun. */
 export async function countSeen(testnet: CountedTestnet, plan: CountedPlan, seen: Seen): Promise<EffectCount> {
-  const { fault, ids, outages, storeChanges, failure } = seen;
+  const { fault, ids, outages, storeChanges, counted, failure } = seen;
   const { count, reason } = await fault.count({
     inValidators: sumIn(directoriesOf(testnet, plan), ids),
     outages,
     storeChanges,
+    counted,
     connections: testnet.countConnections,
     inKernel: (slot) => plan.chaos.hosts?.count(slot) ?? 0,
   });

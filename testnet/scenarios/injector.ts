@@ -9,14 +9,14 @@ import { NO_EFFECT } from "../../chaos/verdict/effects.ts";
 import type { FaultEffects } from "../../chaos/verdict/verdict.ts";
 import { messageOf } from "../../command/failure.ts";
 import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts";
-import type { LiveCommand } from "../control/commands.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { storeOf } from "../control/store_faults.ts";
 import { isCausedByDiskError } from "../disk/error_exit.ts";
-import type { KernelCommand } from "../kernel/hosts.ts";
+import type { PlannedCommand } from "../faults/kinds/kind.ts";
 import { createRpcClient } from "../monitor/rpc_client.ts";
 import { ProcessEnded } from "../processes/processes.ts";
 import { awaitsFault, type CountedPlan, type CountedTestnet, countEffects, countSeen, type Seen } from "./counts.ts";
+import type { CustomFaultRunner } from "./custom_faults.ts";
 import type { Miss } from "./fault_schedule.ts";
 import type { PlannedFault, ProcessPlan } from "./plan.ts";
 
@@ -41,12 +41,14 @@ const PROBE_MS_MAX = 5_000;
 const REPEAT_MS = 200;
 const LATER_PROBES = { countMax: 10, msMax: 1_000 } as const;
 
-export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): Injector {
+export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, custom?: CustomFaultRunner): Injector {
   const seen = new Map<number, Seen>();
   const failures: string[] = [];
 
-  async function perform(command: LiveCommand | KernelCommand, own: Seen): Promise<void> {
+  async function perform(command: PlannedCommand, own: Seen): Promise<void> {
     if (command.type === "kernel") return plan.chaos.hosts?.perform(command);
+    if (command.type === "custom")
+      return custom?.perform(command, (count) => void (own.counted += count)).catch((error: unknown) => noteFailure(own, error));
     const changesStore = command.type === "damage" || (command.type === "process" && command.act === "wipe");
     const validators = plan.scenario.weights.length;
     const digest = (): string =>
@@ -60,9 +62,13 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
     } catch (error) {
       // A validator cannot start on a disk that fails, and the end of that fault starts it (CF23).
       if (error instanceof ProcessEnded && isCausedByDiskError(error.exit, faultsBefore)) return;
-      own.failure ??= messageOf(error);
-      failures.push(messageOf(error));
+      noteFailure(own, error);
     }
+  }
+
+  function noteFailure(own: Seen, error: unknown): void {
+    own.failure ??= messageOf(error);
+    failures.push(messageOf(error));
   }
 
   /** CF4: a fault that is over at once waits for something to act on, such as a connection that is being opened again. */
@@ -85,7 +91,7 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan): In
   return {
     async inject(planned) {
       const { index, begin, process, fault } = planned;
-      const own: Seen = { fault: planned, ids: [], outages: 0, storeChanges: 0, isLifted: false };
+      const own: Seen = { fault: planned, ids: [], outages: 0, storeChanges: 0, counted: 0, isLifted: false };
       seen.set(index, own);
       const rpc = process === undefined ? undefined : rpcOf(process);
       if (process !== undefined && rpc === undefined && begin.length > 0) {

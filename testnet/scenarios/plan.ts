@@ -20,6 +20,7 @@ import { planOf } from "../faults/table.ts";
 import { kernelObstacles } from "../kernel/obstacles.ts";
 import { TESTNET_VALIDATORS_MAX } from "../options/options.ts";
 import { chainOf } from "./chain.ts";
+import type { CustomFaults } from "./custom_faults.ts";
 import { PARTS } from "./parts/all.ts";
 
 export interface ProcessPlan {
@@ -33,6 +34,8 @@ export interface ProcessPlan {
   readonly applicationFile: string | undefined;
   readonly chaos: ChaosRun;
   readonly faults: readonly PlannedFault[];
+  /** CF41: the code of the faults of type `custom`. */
+  readonly customFaults?: CustomFaults | undefined;
   /** CF8: the fault as it begins under this leader. If it lasts forever, the validators that it takes join `chaos.exempt`. */
   aim(fault: PlannedFault, leader: number): PlannedFault;
   /** The time by which all faults have ended. */
@@ -65,15 +68,16 @@ export type PlanResult =
   /** One line for each thing that cannot be done, as `path: why`. */
   | { readonly ok: false; readonly obstacles: readonly string[] };
 
-/** KN4: with `isKernel`, the kernel makes the faults that it can. */
-interface KernelChoice {
+interface FaultChoice {
+  readonly customFaults?: CustomFaults | undefined;
+  /** KN4: the kernel makes the faults that it can. */
   readonly isKernel?: boolean;
 }
 
 export function planProcesses(
   scenario: Scenario,
   modules: readonly (GenesisHooks & DeclaredHooks)[],
-  choice: KernelChoice = {},
+  choice: FaultChoice = {},
 ): PlanResult {
   const results = clustersOf(scenario).map((each) => planCluster(each, modules, choice));
   const obstacles = results.flatMap((result, cluster) =>
@@ -85,7 +89,7 @@ export function planProcesses(
   return { ok: true, plan, ...(others.length > 0 && { others }) };
 }
 
-function planCluster(given: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[], choice: KernelChoice): PlanResult {
+function planCluster(given: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[], choice: FaultChoice): PlanResult {
   const unfolded = unfoldFaults(given);
   const { scenario, origins } = unfolded;
   const { weights, protocol, phases, application, seed } = scenario;
@@ -119,6 +123,7 @@ function planCluster(given: Scenario, modules: readonly (GenesisHooks & Declared
     applicationFile,
     chaos: { ...chaos, exempt },
     faults: planned,
+    customFaults: choice.customFaults,
     aim({ index }, leader) {
       const aimed = plannedFault(unfolded.aim(index, leader), index, choice);
       assert(typeof aimed !== "string", "a role does not change the kind of a fault");
@@ -134,13 +139,16 @@ function planCluster(given: Scenario, modules: readonly (GenesisHooks & Declared
 }
 
 /** Plans a fault, or returns why that is impossible. */
-function plannedFault(fault: Fault, index: number, { isKernel = false }: KernelChoice): PlannedFault | string {
+function plannedFault(fault: Fault, index: number, { isKernel = false, customFaults = {} }: FaultChoice): PlannedFault | string {
   const { when, action } = fault;
   const slot = `faults[${index}]`;
   const label = faultText(fault);
   const plan = planOf(action, { isKernel });
   if ("unsupported" in plan) return `${slot}: ${faultOf(action).name} ${plan.unsupported}`;
-  return { index, fault, label, when, lastsMs: lastsMs(fault), process: heldBy(action), ...plan(action, { slot, label }) };
+  const planned = { index, fault, label, when, lastsMs: lastsMs(fault), process: heldBy(action), ...plan(action, { slot, label }) };
+  if (action.type !== "custom") return planned;
+  if (!Object.hasOwn(customFaults, action.name)) return `${slot}: custom needs runScenario with faults: { ${action.name}: defineFault(…) }`;
+  return { ...planned, unit: customFaults[action.name]?.unit ?? faultOf(action).unit };
 }
 
 const lastsMs = ({ action, forMs, isPermanent }: Fault): number =>

@@ -31,6 +31,7 @@ import { describeGuilty } from "./audit.ts";
 import { awaitParticipation, type ParticipationParts } from "./await_participation.ts";
 import { checkUntested } from "./clients.ts";
 import { awaitsStrategy } from "./counts.ts";
+import { type CustomFaultRunner, createCustomFaultRunner } from "./custom_faults.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
 import { createInjector } from "./injector.ts";
 import type { ProcessPlan } from "./plan.ts";
@@ -119,6 +120,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   });
   const ended = AbortSignal.any([signal, down.signal]);
   const { testnet } = kept;
+  const custom = createCustomFaultRunner(plan.customFaults ?? {}, scenario.seed);
   try {
     const status = await untilAborted(testnet.start(), ended);
     attached = await attachClients(testnet, { ...options, lateMs, onFinding: announcer.onFinding, fail: (error) => down.abort(error) });
@@ -127,7 +129,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const prepared = across && (await untilAborted(prepareAcross(across, { cluster: { scenario, testnet }, runtime, ...shared }), ended));
     await untilAborted(Promise.resolve(clients.recorded?.setUp()), ended);
     output.event({ type: "started", name, validators, height: status.finalHeight });
-    const chaosRun = createChaosRun(testnet, { plan, tell: options.tell, ...attached, ...shared, across: prepared });
+    const chaosRun = createChaosRun(testnet, { plan, custom, tell: options.tell, ...attached, ...shared, across: prepared });
     schedule = chaosRun.schedule;
     history = attachHistory(testnet, plan);
     const { checkedUntilUs, unjudged, ...result } = await untilAborted(chaosRun.run(), ended);
@@ -153,12 +155,14 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
   } finally {
     for (const part of [attached?.clients, attached?.alerts, history]) part?.stop();
     attached?.audit.close();
+    for (const failure of await custom.close()) output.say(failure);
     await kept.end();
   }
 }
 
 interface ChaosRunContext extends Attached {
   readonly tell: ProcessRunOptions["tell"];
+  readonly custom: CustomFaultRunner;
   readonly plan: ProcessPlan;
   readonly output: Output;
   readonly announcer: Announcer;
@@ -180,7 +184,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const atMs = (): number => Math.round(performance.now() - startMs);
   const recovery = createRecovery();
   const storesLost = new Set<number>();
-  const injector = createInjector(testnet, plan);
+  const injector = createInjector(testnet, plan, context.custom);
   /** Once agreement is broken, honest validators rightly blame each other as soon as they reconnect. */
   let checkedUntilUs = Number.POSITIVE_INFINITY;
   const stopChecking = (): void => {

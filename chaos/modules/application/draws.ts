@@ -18,6 +18,12 @@ export interface DrawRequest {
   readonly sender?: string | undefined;
 }
 
+export interface Senders {
+  /** An operation comes from one of these, or else from an account that the state names and that `canSend` accepts. */
+  readonly accounts: readonly string[];
+  readonly canSend: (account: string) => boolean;
+}
+
 /** A row, an event, or an input with its sender. */
 interface Seen {
   readonly values: ReadonlyMap<string, { readonly type: string; readonly value: unknown }>;
@@ -38,6 +44,7 @@ const ROWS_MAX = 32;
 const EXAMPLE_CHANCE = 0.85;
 const ROW_CHANCE = 0.7;
 const OWNER_CHANCE = 0.8;
+const NAMED_CHANCE = 0.3;
 const SAME_NAME_CHANCE = 0.9;
 const SAME_TYPE_CHANCE = 0.3;
 const NEIGHBOUR_CHANCE = 0.08;
@@ -51,11 +58,13 @@ const seenRows = new WeakMap<Row, Seen>();
 export class Draws {
   readonly #api: ModuleApi;
   readonly #accounts: readonly string[];
+  readonly #canSend: Senders["canSend"];
   /** The names of all fields of keys. */
   readonly #keyNames: Set<string>;
   readonly #recent: Seen[] = [];
 
-  constructor(api: ModuleApi, accounts: readonly string[]) {
+  constructor(api: ModuleApi, { accounts, canSend }: Senders) {
+    this.#canSend = canSend;
     this.#api = api;
     this.#accounts = accounts;
     this.#keyNames = new Set(ownTablesOf(api).flatMap(({ key }) => Object.keys(key.fields)));
@@ -112,8 +121,11 @@ export class Draws {
     return shared.length > 0 && shared.every((name) => String(left.values.get(name)?.value) === String(right.values.get(name)?.value));
   }
 
-  #drawSender({ stream, example, group }: Context): string {
-    const ownersOf = (seen: Seen | undefined) => seen?.accounts.filter((account) => this.#accounts.includes(account)) ?? [];
+  #drawSender({ stream, all, example, group }: Context): string {
+    const ownersOf = (seen: Seen | undefined) => seen?.accounts.filter(this.#canSend) ?? [];
+    // An administrator's row shares no key with the rows that it may change.
+    const named = all.flatMap((seen) => (seen.isRow ? ownersOf(seen) : [])).filter((account) => !this.#accounts.includes(account));
+    if (named.length > 0 && stream.chance(NAMED_CHANCE)) return stream.pick(named);
     const owned = group.filter((seen) => ownersOf(seen).length > 0);
     const owners = ownersOf(owned.includes(example as Seen) && stream.chance(0.5) ? example : pickRowFirst(owned, stream));
     return stream.pick(owners.length > 0 && stream.chance(OWNER_CHANCE) ? owners : this.#accounts);

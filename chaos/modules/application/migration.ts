@@ -6,7 +6,7 @@ import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import { findReplacementError } from "../../../types/modules/replacement.ts";
 import { createStream } from "../../trace/streams.ts";
 import type { LedgerModel } from "../../workload/ledger_model.ts";
-import { type Counterexample, describeCounterexample, fundedIn, operationsOf } from "../counterexample.ts";
+import { type Counterexample, describeCounterexample, operationsOf } from "../counterexample.ts";
 import type { DeclaredModule } from "../declared.ts";
 import type { ModuleFinding } from "../model_kernel.ts";
 import { ProbeChain, type ProbeTerms, runDrawnChain, SENDERS, unwatched } from "../probe_chain.ts";
@@ -37,7 +37,7 @@ export function runMigrations({ previous: given, next }: Versions, terms: ProbeT
   const tally = createTally();
   const chains: LedgerModel[] = [];
   for (const history of historiesOf({ previous, next }, terms)) {
-    const chain = new ProbeChain(previous, { accounts: [...new Set([...SENDERS, ...fundedIn(history)])], revision: terms.revision, next });
+    const chain = new ProbeChain(previous, { accounts: [...new Set([...SENDERS, ...history.accounts])], revision: terms.revision, next });
     chains.push(chain.model);
     const { kernel } = chain.runListed(history);
     if (kernel.finding !== undefined) return { chains, finding: kernel.finding, tally: tally.summary() };

@@ -9,7 +9,7 @@ import type { Counterexample } from "../counterexample.ts";
 import type { DeclaredModule } from "../declared.ts";
 import { withHostReads } from "../host_reads.ts";
 import type { ModuleFinding } from "../model_kernel.ts";
-import { ProbeChain, type ProbeTerms, SENDERS, unwatched } from "../probe_chain.ts";
+import { ProbeChain, type ProbeTerms, SENDERS, searchSendersOf, unwatched } from "../probe_chain.ts";
 import { addSearched, createTally, type TallySummary } from "../tally.ts";
 import { WATCHDOG } from "../watchdog.ts";
 import { followPoints } from "./coverage.ts";
@@ -148,11 +148,12 @@ export function* runSteps(
 }
 
 /** Swarm testing (Groce and others, 2012): each chain has few accounts and leaves some operations out, so that the rest go deeper. */
-function sourceOf({ state: { api }, chaos }: DeclaredModule, stream: Stream): OperationSource | undefined {
+function sourceOf(application: DeclaredModule, stream: Stream): OperationSource | undefined {
+  const { state: { api }, chaos } = application;
   const all = Object.values(api.operations);
   if (all.length === 0) return undefined;
   const layouts = all.flatMap((layout) => Array.from({ length: stream.pick([0, 1, 1, 1, 3]) }, () => layout));
-  const options = { accounts: SENDERS.slice(0, stream.between(2, SENDERS.length)), workloadChance: stream.pick([0.3, 0.6, 0.9]) };
+  const options = { ...searchSendersOf(application, stream), workloadChance: stream.pick([0.3, 0.6, 0.9]) };
   return new OperationSource({ api, chaos }, { ...options, layouts: layouts.length > 0 ? layouts : all });
 }
 

@@ -23,8 +23,12 @@ export class WorkloadError extends CommandFailure {
 }
 
 export interface SourceOptions {
-  /** Those that can send. There is at least one. */
+  /** The funded ones, which a workload gets. There is at least one. */
   readonly accounts: readonly string[];
+  /** Those that drawn operations begin with. Left out: all. */
+  readonly drawnAccounts?: readonly string[];
+  /** Whether the chain takes operations of this account. Left out: only of `accounts`, since a cluster checks signatures. */
+  readonly canSend?: (account: string) => boolean;
   /** An operation is drawn as often as it is listed. Left out: each once. */
   readonly layouts?: readonly Layout[];
   /** That the workload is asked rather than an operation drawn. */
@@ -52,8 +56,10 @@ export class OperationSource {
   /** The application must declare an operation. */
   constructor(application: MonitoredApplication, options: SourceOptions) {
     this.#application = application;
-    this.#options = { layouts: Object.values(application.api.operations), workloadChance: WORKLOAD_CHANCE, ...options };
-    this.draws = new Draws(application.api, options.accounts);
+    const { accounts, drawnAccounts = accounts, canSend = (account) => accounts.includes(account) } = options;
+    const defaults = { layouts: Object.values(application.api.operations), workloadChance: WORKLOAD_CHANCE, drawnAccounts, canSend };
+    this.#options = { ...defaults, ...options };
+    this.draws = new Draws(application.api, { accounts: drawnAccounts, canSend });
   }
 
   /** Throws WorkloadError. */
@@ -90,7 +96,7 @@ export class OperationSource {
         api,
         `returned ${result.length} operations, and may return ${RESULT_LENGTH_MAX}. It is called again for more`,
       );
-    return Array.from(result, (given) => readOperation(api, given)).filter(({ sender }) => this.#options.accounts.includes(sender));
+    return Array.from(result, (given) => readOperation(api, given)).filter(({ sender }) => this.#options.canSend(sender));
   }
 }
 

@@ -40,7 +40,14 @@ function commandRow(name: FaultCommandName): readonly string[] {
 
 function scenarioRow({ name, about, fields }: AnyFault): readonly string[] {
   const { plan, kernel = plan } = kindNamed(name);
-  const real = "unsupported" in plan ? ("unsupported" in kernel ? [] : ["`--kernel`"]) : ["real processes"];
+  const real =
+    name === "custom"
+      ? ["[`runScenario`](your-application.md#your-own-faults)"]
+      : "unsupported" in plan
+        ? "unsupported" in kernel
+          ? []
+          : ["`--kernel`"]
+        : ["real processes"];
   const drivers = [...("unsupported" in SIMULATED_FAULTS[name] ? [] : ["simulator"]), ...real];
   return [`\`${name}\``, `\`${Object.keys(fields).join(", ")}\``, about, drivers.join(", ")];
 }

@@ -18,7 +18,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Run a testnet and break it",
     pages: [
       ...inFolder("build", "testnet dashboard"),
-      ...inFolder("chaos", "your-application faults scenarios kernel reports debugging"),
+      ...inFolder("chaos", "your-application faults scenarios write-an-attack kernel reports debugging"),
       ...inFolder("chaos", "simulator clients attacks"),
     ],
   },
@@ -86,7 +86,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Reference",
     pages: [
-      ...inFolder("reference", "commands configuration genesis rpc sdk result-codes costs metrics runtimes"),
+      ...inFolder("reference", "commands configuration genesis rpc sdk result-codes costs metrics runtimes strategies"),
       ...inFolder("reference", "resources deployments signer plans successor-chain"),
       ...inFolder("reference", "venue venue-changes index-tables transactions"),
       ...inFolder("reference", "markets-examples margin-examples venue-examples custody-examples"),

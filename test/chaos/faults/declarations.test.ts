@@ -20,7 +20,7 @@ const FOLDER = new URL("chaos/faults/", ROOT);
 
 t.test("SC8: each file that declares a fault is in the list, under the fault's name", async (t) => {
   const files = readdirSync(FOLDER).filter((file) =>
-    /^export const \w+ = defineFault\(/m.test(readFileSync(new URL(file, FOLDER), "utf8")),
+    /^export const \w+ = declareFault\(/m.test(readFileSync(new URL(file, FOLDER), "utf8")),
   );
   t.same(files.toSorted(), FAULTS.map(({ name }) => `${snakeCase(name)}.ts`).toSorted());
 });

@@ -127,6 +127,7 @@ const ACTIONS: {
     [1],
   ],
   crash: [{ type: "crash", validator: 2, unsynced: "torn" }, "V2 is killed, and its last write is torn", "kill", [2]],
+  custom: [{ type: "custom", name: "outage" }, "outage is in force", "outage", []],
   deadName: [{ type: "deadName", validator: 2 }, "queries for the name of V2 get no response", "dead name", [2]],
   pause: [{ type: "pause", validator: 2 }, "V2 is paused", "pause", [2]],
   upgrade: [{ type: "upgrade", validator: 2 }, "V2 is shut down cleanly", "stop", [2]],

@@ -5,6 +5,7 @@ import type { FaultAction, FaultName, ReadFault } from "../../../chaos/faults/in
 import type { EffectCount } from "../../../chaos/verdict/effects.ts";
 import type { LiveCommand } from "../../control/commands.ts";
 import type { KernelCommand } from "../../kernel/hosts.ts";
+import type { CustomCommand } from "./custom.ts";
 
 /** How real processes suffer the faults of these names. */
 export interface FaultKind<Name extends FaultName> {
@@ -24,10 +25,12 @@ export type LiveCommandOf<Name extends FaultName> = (
 
 export type FaultPlan<Name extends FaultName> = (action: FaultAction<Name>, fault: FaultContext) => FaultActs;
 
+export type PlannedCommand = LiveCommand | KernelCommand | CustomCommand;
+
 export interface FaultActs {
   /** Commands that run in order. Empty if the fault is active from the start. */
-  readonly begin: readonly (LiveCommand | KernelCommand)[];
-  readonly end: readonly (LiveCommand | KernelCommand)[];
+  readonly begin: readonly PlannedCommand[];
+  readonly end: readonly PlannedCommand[];
   /** CF1: counts the fault's effects at the end of the run, if it began. The reason is shown only for a count of 0. */
   readonly count: (evidence: Evidence) => Omit<EffectCount, "unit"> | Promise<Omit<EffectCount, "unit">>;
   /** Replaces the simulator's unit. */
@@ -42,6 +45,8 @@ export interface Evidence {
   readonly outages: number;
   /** Its commands that changed or removed the journal of a store. */
   readonly storeChanges: number;
+  /** What a user's own fault has counted. */
+  readonly counted: number;
   /** The connections that the relay has broken or frozen under this label. */
   readonly connections: (label: string) => Promise<number>;
   /** KN8: what the kernel has done for the commands with this slot. */

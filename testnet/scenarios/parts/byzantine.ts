@@ -1,12 +1,12 @@
 /** Byzantine validators: they misbehave from the start to the end. */
 
-import type { ByzantineRole, Scenario, StrategyName } from "../../../chaos/scenario/manifest.ts";
+import type { ByzantineRole, Scenario } from "../../../chaos/scenario/manifest.ts";
 import { typedName } from "../../byzantine/names.ts";
 import type { FaultCommand } from "../../control/commands.ts";
 import { obstacleIf, type ScenarioPart } from "./part.ts";
 
 /** These strategies cheat in the distributed key generation, which real validators begin before they can receive a command. */
-const TOO_LATE: readonly StrategyName[] = ["keygenCheating", "absentCheating"];
+const TOO_LATE: readonly ByzantineRole["strategy"][] = ["keygenCheating", "absentCheating"];
 
 export const byzantinePart: ScenarioPart = {
   obstacles: ({ byzantine }) =>
