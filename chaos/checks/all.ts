@@ -204,7 +204,7 @@ export function createConsensusCheckers({
     createRecordedFirstChecker(local),
     createSignedOnceChecker(local),
     createNoFcProofsChecker(local),
-    withSecondNodes(exceptDisputedBlocks(createNoHonestAccusedChecker(cluster), scenario), scenario),
+    withSecondNodes(exceptDisputedBlocks(createNoHonestAccusedChecker(cluster, scenario), scenario), scenario),
     createVoteSubjectsChecker(local, { chain, genesisTimeMs }),
     createOneCertificateChecker(shown),
     createCertificateSignersChecker(cluster, shown),

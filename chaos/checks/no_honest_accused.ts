@@ -7,6 +7,7 @@ import type { PenaltyReason } from "../../types/sender.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import { proposalSigningBytes, voteSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
+import type { Scenario } from "../scenario/manifest.ts";
 import type { TraceEventOf, TraceEventType } from "../trace/events.ts";
 import { areEvidence } from "../trace/vote_kinds.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -25,9 +26,12 @@ const UNDESERVED: readonly PenaltyReason[] = [
   "malformedMessage",
 ];
 
+/** Honest validators on the two branches of a fork rightly find each other's blocks invalid. */
+const ACROSS_A_FORK: readonly PenaltyReason[] = ["invalidProposal", "invalidBlock"];
+
 const reportViolation = reporterOf("noHonestAccused", "safety");
 
-export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
+export function createNoHonestAccusedChecker(cluster: CheckedCluster, { expect }: Partial<Pick<Scenario, "expect">> = {}): Checker {
   const { honest } = cluster;
   const validated = new WeakSet<Evidence>();
 
@@ -42,6 +46,7 @@ export function createNoHonestAccusedChecker(cluster: CheckedCluster): Checker {
 
   /** A relay may pass on invalid messages signed by others. A responder is responsible for its response, but not for what it cannot know. */
   function onPenalty({ atUs, validator, sender, reason, relay }: TraceEventOf<"penalized">): Violation | undefined {
+    if (expect === "break" && ACROSS_A_FORK.includes(reason)) return undefined;
     const blamed = sender.type === "validator" ? sender.validator : relay;
     const isUndeserved = sender.type === "validator" ? UNDESERVED.includes(reason) : reason === "wrongResponse";
     if (blamed === undefined || !honest.has(blamed) || !isUndeserved) return undefined;

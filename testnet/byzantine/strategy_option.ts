@@ -34,7 +34,7 @@ export function strategiesChoiceOf({ strategy: given }: { readonly strategy?: re
 }
 
 /** Replaces each strategy file of the command by the testnet's own file of that name. Throws CommandFailure "usage" if there is none. */
-export function withKnownStrategies(command: FaultCommand, known: readonly StrategyFile[]): FaultCommand {
+export function withKnownStrategies(command: FaultCommand, known: readonly StrategyFile[] = []): FaultCommand {
   const actions = command.actions.map((action) => {
     if (action.type !== "byzantine" || !isStrategyFile(action.strategy)) return action;
     const name = strategyNameOf(action.strategy);

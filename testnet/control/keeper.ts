@@ -41,6 +41,8 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
   const directory = testnetDirectoryOf(options.name, options.group?.index);
   const undo: (() => unknown)[] = [];
   try {
+    // A mistake in such a file is reported now, and not when a validator first needs it.
+    for (const file of options.strategyFiles ?? []) await (await import("../../chaos/byzantine/strategy_files.ts")).loadStrategyFile(file);
     return await keep(options, directory, undo);
   } catch (error) {
     for (const step of undo) await step();

@@ -192,7 +192,6 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   }
 
   async function start(): Promise<LiveStatus> {
-    for (const file of options.strategyFiles ?? []) await (await import("../../chaos/byzantine/strategy_files.ts")).loadStrategyFile(file);
     options.onProgress(`starting ${count} validators`);
     const files = await (options.isClosed === true ? guests.startClosed(builders, cluster.start) : cluster.start());
     networkFiles = files;
@@ -242,7 +241,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
         };
       }
       case "fault":
-        faults.set(withKnownStrategies(command, options.strategyFiles ?? []));
+        faults.set(withKnownStrategies(command, options.strategyFiles));
         options.onFaults(faults.active);
         for (let index = 0; index < count; index++) if (faults.isByzantine(index)) load?.resubmit(index);
         return { done: outcomeOf(command) };

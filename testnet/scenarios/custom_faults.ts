@@ -3,7 +3,7 @@
 import { createStream } from "../../chaos/trace/streams.ts";
 import { escapeControls, messageOf } from "../../command/failure.ts";
 import type { CustomFault, CustomFaultContext } from "../faults/definition.ts";
-import type { CustomCommand } from "../faults/kinds/custom.ts";
+import type { CustomCommand } from "../faults/kinds/kind.ts";
 import { untilAborted } from "./waiting.ts";
 
 export type CustomFaults = Readonly<Record<string, CustomFault>>;

@@ -12,7 +12,7 @@ import { segmentName, segmentsAmong } from "../../storage/logs/segment_header.ts
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import { storeOf } from "../control/store_faults.ts";
 import { isCausedByDiskError } from "../disk/error_exit.ts";
-import type { PlannedCommand } from "../faults/kinds/kind.ts";
+import type { CustomCommand, PlannedCommand } from "../faults/kinds/kind.ts";
 import { createRpcClient } from "../monitor/rpc_client.ts";
 import { ProcessEnded } from "../processes/processes.ts";
 import { awaitsFault, type CountedPlan, type CountedTestnet, countEffects, countSeen, type Seen } from "./counts.ts";
@@ -47,8 +47,7 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, cus
 
   async function perform(command: PlannedCommand, own: Seen): Promise<void> {
     if (command.type === "kernel") return plan.chaos.hosts?.perform(command);
-    if (command.type === "custom")
-      return custom?.perform(command, (count) => void (own.counted += count)).catch((error: unknown) => noteFailure(own, error));
+    if (command.type === "custom") return performCustom(command, own);
     const changesStore = command.type === "damage" || (command.type === "process" && command.act === "wipe");
     const validators = plan.scenario.weights.length;
     const digest = (): string =>
@@ -64,6 +63,13 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, cus
       if (error instanceof ProcessEnded && isCausedByDiskError(error.exit, faultsBefore)) return;
       noteFailure(own, error);
     }
+  }
+
+  async function performCustom(command: CustomCommand, own: Seen): Promise<void> {
+    const onEffects = (count: number): void => {
+      own.counted += count;
+    };
+    await custom?.perform(command, onEffects).catch((error: unknown) => noteFailure(own, error));
   }
 
   function noteFailure(own: Seen, error: unknown): void {

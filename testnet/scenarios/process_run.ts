@@ -141,13 +141,9 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     const misread = result.findings.some(({ detail }) => detail === clients.violation) ? [] : findMisread(clients);
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
-    return {
-      ...result,
-      checks: [...checks, ...served, ...probed, ...result.checks, ...checkUntested(clients), ...(recorded?.checks ?? [])],
-      history: recorded,
-      speed: clients.readSpeed(),
-      findings: gravestFirst([...findings, ...result.findings, ...misread]),
-    };
+    const allChecks = [...checks, ...served, ...probed, ...result.checks, ...checkUntested(clients), ...(recorded?.checks ?? [])];
+    const allFindings = gravestFirst([...findings, ...result.findings, ...misread]);
+    return { ...result, checks: allChecks, history: recorded, speed: clients.readSpeed(), findings: allFindings };
   } catch (error) {
     // The checks beside the faults run until this signal ends them.
     down.abort(error);

@@ -71,7 +71,13 @@ t.test("a test chain sends as any id, and funds it once", async (t) => {
       operations: { resign: {} },
       errors: { forbidden: "Sign as an administrator." },
       activate: ({ tables }) => void tables.admins.put({ who: ADMIN }, {}),
-      execute: { resign: (_, { sender: who, tables: { admins } }) => (admins.has({ who }) ? (admins.delete({ who }), "ok") : "forbidden") },
+      execute: {
+        resign(_, { sender: who, tables: { admins } }) {
+          if (!admins.has({ who })) return "forbidden";
+          admins.delete({ who });
+          return "ok";
+        },
+      },
     }),
   );
   t.same([chain.as("ada").resign({}), chain.as(ADMIN).resign({}), chain.as(ADMIN).resign({})], ["forbidden", "ok", "forbidden"]);

@@ -2,14 +2,6 @@
 
 import type { FaultPlan } from "./kind.ts";
 
-export interface CustomCommand {
-  readonly type: "custom";
-  readonly edge: "begin" | "end";
-  readonly name: string;
-  /** Differs for each repeat. */
-  readonly slot: string;
-}
-
 export const planCustom: FaultPlan<"custom"> = ({ name }, { slot }) => ({
   begin: [{ type: "custom", edge: "begin", name, slot }],
   end: [{ type: "custom", edge: "end", name, slot }],

@@ -5,7 +5,6 @@ import type { FaultAction, FaultName, ReadFault } from "../../../chaos/faults/in
 import type { EffectCount } from "../../../chaos/verdict/effects.ts";
 import type { LiveCommand } from "../../control/commands.ts";
 import type { KernelCommand } from "../../kernel/hosts.ts";
-import type { CustomCommand } from "./custom.ts";
 
 /** How real processes suffer the faults of these names. */
 export interface FaultKind<Name extends FaultName> {
@@ -24,6 +23,15 @@ export type LiveCommandOf<Name extends FaultName> = (
 ) => LiveCommand;
 
 export type FaultPlan<Name extends FaultName> = (action: FaultAction<Name>, fault: FaultContext) => FaultActs;
+
+/** Calls a function of a user's own fault. */
+export interface CustomCommand {
+  readonly type: "custom";
+  readonly edge: "begin" | "end";
+  readonly name: string;
+  /** Differs for each repeat. */
+  readonly slot: string;
+}
 
 export type PlannedCommand = LiveCommand | KernelCommand | CustomCommand;
 
