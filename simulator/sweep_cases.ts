@@ -25,7 +25,7 @@ import { runOrCrash, type SweepCase, type SweepRun } from "./sweep.ts";
 export interface CasePlan extends SimulateOptions {
   /** The scenarios of `--scenario`, as they were read. */
   readonly written: readonly Scenario[];
-  /** The function `simulate` got the scenario as an object, so no command can repeat the run. */
+  /** SIM15: the function `simulate` got the scenario as an object, so no command can repeat the run. */
   readonly isOfObject?: boolean;
 }
 

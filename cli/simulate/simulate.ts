@@ -1,4 +1,4 @@
-/** CF42 `simulate`: `sealstone simulate` for seeds or one scenario, inside another program. It prints nothing, handles no signal and never
+/** SIM15 `simulate`: `sealstone simulate` for seeds or one scenario, inside another program. It prints nothing, handles no signal and never
  *  ends the process. */
 
 import { loadStrategyFiles } from "../../chaos/byzantine/strategy_files.ts";

@@ -16,7 +16,7 @@ useOwnRegistry(t);
 const run = (executable, args) => promisify(execFile)(executable, args, { cwd: PROJECT_ROOT });
 const SHORT = { version: 1, phases: { faultsMs: "1s" } };
 
-t.test("CF42: the function has the verdict and the trace of the command, on Node and on Deno", async (t) => {
+t.test("SIM15: the function has the verdict and the trace of the command, on Node and on Deno", async (t) => {
   const { two } = writeGuide(t);
   const { verdict, text } = await simulate({ scenario: two, seeds: 2 });
   t.same(offendersOf(verdict), [2, 3]);
@@ -29,7 +29,7 @@ t.test("CF42: the function has the verdict and the trace of the command, on Node
   }
 });
 
-t.test("CF42: it rejects unless the verdict is held", async (t) => {
+t.test("SIM15: it rejects unless the verdict is held", async (t) => {
   const idle = { ...SHORT, byzantine: [{ validator: 3, strategy: "bidCensoring" }] };
   const inconclusive = await simulate({ scenario: idle }).catch((error) => error);
   t.type(inconclusive, ScenarioFailure);
@@ -41,7 +41,7 @@ t.test("CF42: it rejects unless the verdict is held", async (t) => {
   t.equal(process.exitCode ?? 0, 0);
 });
 
-t.test("CF42: mistakes in its options, and an abort between two seeds", async (t) => {
+t.test("SIM15: mistakes in its options, and an abort between two seeds", async (t) => {
   for (const [options, message] of [
     [{ sedes: 2 }, /simulate has no option "sedes"/],
     [{ seed: 1, seeds: 2 }, /^seed, seeds and story exclude each other; give one of them$/],
