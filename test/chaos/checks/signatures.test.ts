@@ -306,6 +306,10 @@ t.test(
       firstViolation(checker(), [blames("invalidSignature")])?.detail,
       /Validator 0 blames validator 1, which is honest, for invalidSignature/,
     );
+    const inBreak = (reason: PenaltyReason) => firstViolation(createNoHonestAccusedChecker(cluster, { expect: "break" }), [blames(reason)]);
+    t.ok(firstViolation(checker(), [blames("invalidProposal")]));
+    t.equal(inBreak("invalidProposal"), undefined, "the other branch of an expected fork");
+    t.ok(inBreak("invalidSignature"));
     const answered = (relay: number): Untimed => ({ type: "penalized", validator: 0, sender: RELAY, reason: "wrongResponse", relay });
     t.match(firstViolation(checker(), [answered(1)])?.detail, /Validator 0 blames validator 1, which is honest, for wrongResponse/);
     t.equal(
