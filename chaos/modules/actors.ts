@@ -10,7 +10,10 @@ const SENDERS = 4;
 const CHAOS_SENDERS = 6;
 
 /** The account that submits plans, and then the senders. In a consortium those are the members' own accounts, by validator. */
-export function declaredActorsOf({ scenario, ed25519 }: { readonly scenario: Scenario; readonly ed25519: Ed25519Keys }, modules: readonly { readonly chaos?: DefinedChaos | undefined }[]): readonly Actor[] {
+export function declaredActorsOf(
+  { scenario, ed25519 }: { readonly scenario: Scenario; readonly ed25519: Ed25519Keys },
+  modules: readonly { readonly chaos?: DefinedChaos | undefined }[],
+): readonly Actor[] {
   if (isConsortiumRun(scenario)) {
     const owners = validatorKeysOf(scenario).map((key) => actorOf(ed25519, key));
     return [owners[lastingMemberOf(scenario)] as Actor, ...owners];

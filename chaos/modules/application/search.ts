@@ -149,7 +149,10 @@ export function* runSteps(
 
 /** Swarm testing (Groce and others, 2012): each chain has few accounts and leaves some operations out, so that the rest go deeper. */
 function sourceOf(application: DeclaredModule, stream: Stream): OperationSource | undefined {
-  const { state: { api }, chaos } = application;
+  const {
+    state: { api },
+    chaos,
+  } = application;
   const all = Object.values(api.operations);
   if (all.length === 0) return undefined;
   const layouts = all.flatMap((layout) => Array.from({ length: stream.pick([0, 1, 1, 1, 3]) }, () => layout));

@@ -38,16 +38,24 @@ async function search(t, variant) {
   return { modules, application, ...searchApplication(application, { seed: 1, revision: LATEST_REVISION }) };
 }
 
-t.test("DM9: the search sends as an account that a table names, or a parameter or a workload, and the counterexample replays", async (t) => {
-  const chaos = `workload: () => [{ sender: "${ADMIN}", operation: "close", input: {} }]`;
-  const byParameter = { declared: "parameters: { owner: t.account },", mayClose: "sender === parameters.owner", first: "12".repeat(32), chaos: `parameters: () => ({ owner: "${ADMIN}" })` };
-  for (const variant of [{}, byParameter, { first: "12".repeat(32), mayClose: `sender === "${ADMIN}"`, chaos }]) {
-    const { modules, application, finding } = await search(t, variant);
-    const { counterexample } = shrinkOperations(finding, { modules, isTimeOver: () => false });
-    t.same(operationsOf(counterexample), [{ sender: ADMIN, operation: "close", input: {} }]);
-    t.match(runListedChain(application, counterexample).kernel.finding, { detail: /staysOpen/ });
-  }
-});
+t.test(
+  "DM9: the search sends as an account that a table names, or a parameter or a workload, and the counterexample replays",
+  async (t) => {
+    const chaos = `workload: () => [{ sender: "${ADMIN}", operation: "close", input: {} }]`;
+    const byParameter = {
+      declared: "parameters: { owner: t.account },",
+      mayClose: "sender === parameters.owner",
+      first: "12".repeat(32),
+      chaos: `parameters: () => ({ owner: "${ADMIN}" })`,
+    };
+    for (const variant of [{}, byParameter, { first: "12".repeat(32), mayClose: `sender === "${ADMIN}"`, chaos }]) {
+      const { modules, application, finding } = await search(t, variant);
+      const { counterexample } = shrinkOperations(finding, { modules, isTimeOver: () => false });
+      t.same(operationsOf(counterexample), [{ sender: ADMIN, operation: "close", input: {} }]);
+      t.match(runListedChain(application, counterexample).kernel.finding, { detail: /staysOpen/ });
+    }
+  },
+);
 
 t.test("DM9: the search does not send as the account that means nobody", async (t) => {
   t.equal((await search(t, { first: "0".repeat(64) })).finding, undefined);
