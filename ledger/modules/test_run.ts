@@ -193,7 +193,7 @@ export class Run {
     const operations = "type" in content ? [] : content;
     const funding = this.#fundingOf(sender);
     this.#nonces.set(sender, transaction.nonce + 1);
-    const receipt = this.execute([...funding, transaction]).receipts[funding.length];
+    const receipt = this.execute([...funding, transaction]).receipts.at(funding.length);
     assert(receipt !== undefined, "each transaction has a receipt");
     const code = receipt.operationCodes[0] ?? receipt.code;
     return (
