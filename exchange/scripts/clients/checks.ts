@@ -194,7 +194,10 @@ function hasAmended(bot: Bot, { start, told }: Ended, order: Order, { price, lot
   const entryOpen = recordOf(bot, entry).open;
   // X264: an exit loses its pending lots when its entry ends, which may be in the block of the amendment.
   const hasLostEntry = entry !== order && entryOpen.has(start.height) && !entryOpen.has(told.height);
-  const lotsMin = order.kind === "close" || hasLostEntry ? 0 : lots - filledLots;
+  // X264: a fill of the entry drops the pending lots beyond its remainder, which an amendment may have made smaller than the exit.
+  const hasEntryFilled = entry !== order && filledBy(recordOf(bot, entry), told.height) > filledBy(recordOf(bot, entry), start.height);
+  const remainder = hasEntryFilled ? (entryOpen.get(told.height)?.[0]?.lots ?? 0) : lots;
+  const lotsMin = order.kind === "close" || hasLostEntry ? 0 : Math.min(lots - filledLots, remainder);
   const matches = (state: Terms): boolean => state.price === price && state.lots <= lots && state.lots >= lotsMin;
   if (placements.some((each) => each.height > start.height && each.height <= told.height && matches(each))) return true;
   for (let height = start.height; height <= told.height; height++) {
