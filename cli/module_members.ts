@@ -14,6 +14,7 @@ import { fromOption } from "../command/sdk/testnet_account.ts";
 import { toHex } from "../types/bytes.ts";
 import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../types/modules/declaration.ts";
 import type { Maturity } from "../types/modules/maturity.ts";
+import { ownEventsOf } from "../types/modules/replies.ts";
 import { indexedFieldsOf, PAGE_COUNT_MAX } from "../types/rpc/module_routes.ts";
 import { type Field, type Scalar, t } from "../types/schema/index.ts";
 
@@ -47,9 +48,10 @@ export function addMembers(parent: Command, session: ModuleSession, ending: Endi
       print(session, { height, output: value });
     });
   }
-  if (Object.keys(api.events).length > 0) {
-    const events = parent.command("events").description(`events, newest first: ${namesOf(api.events)}`);
-    for (const event of Object.values(api.events)) addEvent(events, event, session);
+  const ownEvents = ownEventsOf(api);
+  if (ownEvents.length > 0) {
+    const events = parent.command("events").description(`events, newest first: ${ownEvents.map(({ name }) => name).join(", ")}`);
+    for (const event of ownEvents) addEvent(events, event, session);
   }
   addTextOption(parent, session);
   for (const command of parent.commands.flatMap((each) => [each, ...each.commands])) watchRepeats(command, { hasVerdict: false });
@@ -76,7 +78,13 @@ function addOperation(
   const input = addFields(command, operation.fields, { isRequired: true });
   command.action(async (how: Parameters<ModuleSession["send"]>[1]) => {
     const { receipt, error } = await session.send({ api: session.api, name: operation.name, input: input() }, how);
-    print(session, { hash: receipt.hash, height: receipt.height, result: error?.reason ?? "ok", advice: error?.advice });
+    print(session, {
+      hash: receipt.hash,
+      height: receipt.height,
+      result: error?.reason ?? "ok",
+      reply: receipt.reply,
+      advice: error?.advice,
+    });
     if (error === undefined) return;
     const prices = error.reason === "insufficientFunds" ? await session.describeDeposits() : undefined;
     warn(printable(`${error.reason}: ${error.advice}${prices === undefined ? "" : ` ${prices}`}`));

@@ -19,6 +19,7 @@ export interface Call {
   /** Only in an operation. */
   readonly sender?: string;
   readonly transaction?: string | undefined;
+  readonly slot?: number;
 }
 
 export interface CallListener {

@@ -53,6 +53,7 @@ export interface KernelModelOptions {
 export interface RunContext {
   readonly sender: string;
   readonly transaction: string | undefined;
+  readonly slot: number;
   readonly isAlone: boolean;
 }
 

@@ -166,6 +166,9 @@ export class ModelModule {
         get id() {
           return calls.current?.sender;
         },
+        get slot() {
+          return calls.current?.slot ?? 0;
+        },
         get words() {
           return wordsOfBytes(fromHex(calls.current?.sender ?? ""));
         },

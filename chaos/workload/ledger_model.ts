@@ -357,7 +357,8 @@ export class LedgerModel {
     const ofWork = this.kernel.workResultOf(slot);
     if (ofWork !== undefined) return ofWork;
     const isAlone = run.length === this.kernel.actingCountOf(operations);
-    if (isLongSlot(slot)) return this.kernel.execute(run, { sender, transaction: this.#hashOf?.get(operations), isAlone });
+    if (isLongSlot(slot))
+      return this.kernel.execute(run, { sender, transaction: this.#hashOf?.get(operations), slot: context.index, isAlone });
     const lowest = (failing: readonly number[]): number => (failing.length === 0 ? OP.ok : Math.min(...failing));
     const veto = this.kernel.admitSlot(slot, sender);
     if (veto === OP.ok) {

@@ -134,6 +134,7 @@ export function createClientWith(
   function membersOf(added: ModuleApi | ClientExtension): unknown {
     if (typeof added?.name !== "string") throw inputError("`use` takes the declaration of a module, or an extension { name, extend }.");
     if ("extend" in added) return added.extend(withModules({}), session);
+    transactions.use(added);
     return createModuleClient(added, { send: transactions.send, session });
   }
 

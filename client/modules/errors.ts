@@ -132,8 +132,8 @@ export function receiptOrThrow(
   const message =
     mayHappenUntil === "never"
       ? `${subject} was rejected (${reason}). ${advice}`
-      : reason === "resultLost"
-        ? `${subject} has no known result (${reason}). ${advice}`
+      : reason === "resultLost" || reason === "noReply"
+        ? `${subject} has no known ${reason === "noReply" ? "reply" : "result"} (${reason}). ${advice}`
         : `${subject} ${isRejected ? "was rejected" : "has no result yet"} (${reason}). ${advice} It may have been executed, or still be until block ${mayHappenUntil}. ` +
           "Do not send a new one: call retry() on this error, which can never execute it twice.";
   const retry: Retry = async (options) => receiptOrThrow(await resume(transaction, options), context);

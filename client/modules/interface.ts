@@ -3,7 +3,7 @@
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { AccountId, Height, TimestampMs, TransactionHash } from "../../types/ids.ts";
 import type { Fields, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
-import type { InferShape } from "../../types/schema/index.ts";
+import type { InferShape, Shape } from "../../types/schema/index.ts";
 import type { ExecutedStatus } from "../answers.ts";
 import type { Exposure } from "../exposure.ts";
 import type { FeeOptions } from "../fees.ts";
@@ -103,6 +103,10 @@ export interface Receipt {
   readonly part?: Part;
   /** "ok" or the name of the error, for each operation that was given. Empty if none ran. */
   readonly results: readonly string[];
+  /** For each operation that was given: its reply, if it declares one and has succeeded. They are proven unless `proven` is "none". */
+  readonly replies?: readonly unknown[];
+  /** The first of `replies`. */
+  readonly reply?: unknown;
   /** What the validators certified. result: the block and the result codes. inclusion: only the block, because the chain does not commit
    *  to results. none: nothing, because of `prove: false`. */
   readonly proven: "result" | "inclusion" | "none";
@@ -115,8 +119,8 @@ export interface ProvableReceipt extends Receipt, Provable {}
 
 /** executed: the transaction is final and its fee is paid; `reason` is a declared error or one of the kernel's. notSent: nothing was signed. unfinished:
  *  it was signed and has no result; `mayHappenUntil` says whether it may still be executed, so check that before you send the operation again. */
-export type OperationResult<Error extends string = never> =
-  | (ProvableReceipt & { readonly ok: true })
+export type OperationResult<Error extends string = never, Reply = unknown> =
+  | (ProvableReceipt & { readonly ok: true } & (unknown extends Reply ? unknown : { readonly reply: Reply }))
   | (ProvableReceipt & {
       readonly ok: false;
       readonly mayBePublic?: Exposure["mayBePublic"];
@@ -128,7 +132,7 @@ export type OperationResult<Error extends string = never> =
   | {
       readonly ok: false;
       readonly type: "unfinished";
-      /** The code of a node's refusal, or "deadline", "aborted", "unanswered" or "unproven". */
+      /** The code of a node's refusal, or "deadline", "aborted", "unanswered" or "unproven". "noReply": it has succeeded, and no node has its reply. */
       readonly reason: string;
       readonly advice: string;
       /** For `client.resume`. */
@@ -208,10 +212,17 @@ export interface EventPage<F extends Fields = Fields> {
   readonly fromHeight: Height;
 }
 
-export type OperationMethod<F extends Fields = Fields, Error extends string = never> = (
+export type OperationMethod<F extends Fields = Fields, Error extends string = never, Reply = unknown> = (
   input: Input<F>,
   options?: OperationOptions,
-) => Promise<OperationResult<Error>>;
+) => Promise<OperationResult<Error, Reply>>;
+
+type ReplyOf<A, Operation> = A extends { readonly replies?: infer R }
+  ? Operation extends keyof NonNullable<R>
+    ? ShapeValue<NonNullable<R>[Operation]>
+    : unknown
+  : unknown;
+type ShapeValue<S> = S extends Shape ? (string extends keyof S ? unknown : InferShape<S>) : unknown;
 
 /** The output is undefined if the query found nothing. */
 export type QueryMethod<Q extends QueryApi = QueryApi> = (
@@ -222,7 +233,7 @@ export type QueryMethod<Q extends QueryApi = QueryApi> = (
 export type EventMethod<F extends Fields = Fields> = (filter?: EventFilter<F>, options?: ReadOptions) => Promise<ReadResult<EventPage<F>>>;
 
 export type ModuleClient<A extends ModuleApi> = {
-  readonly [K in keyof A["operations"]]: OperationMethod<A["operations"][K]["fields"], keyof A["errors"] & string>;
+  readonly [K in keyof A["operations"]]: OperationMethod<A["operations"][K]["fields"], keyof A["errors"] & string, ReplyOf<A, K>>;
 } & { readonly [K in keyof A["tables"]]: TableClient<A["tables"][K]> } & {
   readonly [K in keyof A["queries"]]: QueryMethod<A["queries"][K]>;
 } & {

@@ -4,6 +4,7 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { assert } from "../../types/assert.ts";
 import { NOT_MEMBER } from "../../types/modules/consortium.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { exposureOf, isSealed as isEnvelope } from "../exposure.ts";
@@ -23,6 +24,7 @@ import { sendWithGas } from "./more_gas.ts";
 import type { Node } from "./nodes.ts";
 import { askCurrent } from "./progress.ts";
 import { createRelay, EXPIRES_AFTER_MAX, relayOverLink } from "./relay.ts";
+import { createReplies, declaresReply } from "./replies.ts";
 import { executedResult, type Naming, type Outcome, proveReported, whyUnfinished, withWarning } from "./results.ts";
 import type { Session } from "./session.ts";
 import type { SendingOptions } from "./shared_transaction.ts";
@@ -34,6 +36,8 @@ export interface Transactions {
   readonly sendAsIs: SendAsIs;
   /** CL17: submits bytes that may have been submitted before, and waits for their result. */
   resume(transaction: PreparedTransaction | Uint8Array, options?: ResumeOptions): Promise<OperationResult>;
+  /** RE5: `resume` then also looks for this module's replies. */
+  use(api: ModuleApi): void;
 }
 
 /** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
@@ -55,6 +59,7 @@ const notSent = (failure: Failure) => ({ ...failure, type: "notSent" }) as const
 export function createTransactions(session: Session): Transactions {
   const single = createSingleSender(session);
   const shares = createShares(single);
+  const replies = createReplies(session, shares.resume);
   const sendJoined = createJoinedCalls({ session, single, shares });
 
   /** GW12, GW18: each call decides by its own result whether it is sent again. */
@@ -69,12 +74,15 @@ export function createTransactions(session: Session): Transactions {
     const how = { parts: rest.parts, codes: given.codes, signal: given.signal };
     const wasSealed = (): boolean => last === undefined || isEnvelope(last);
     const prove = () => shares.resultOf(last as PreparedTransaction, (whole) => awaitResult(session, whole, how));
-    return sendWithGas({ session, slots, options, send, wasSealed, prove });
+    const sending = sendWithGas({ session, slots, options, send, wasSealed, prove });
+    if (!rest.parts.some(declaresReply)) return sending;
+    return sending.then((result) => replies.add(result, { parts: rest.parts, transaction: last as PreparedTransaction, options }));
   }
 
   return {
     sendAsIs: single.sendAsIs,
-    resume: shares.resume,
+    resume: replies.resume,
+    use: replies.use,
     async send(operations, options = {}) {
       const { urgent = false, atomic = !urgent } = options;
       const encoded = findOptionsError(session, options) ?? encodeOperations(operations, { isAtomic: atomic });

@@ -81,6 +81,7 @@ export async function executed<Success = Receipt>(
     if (!(error instanceof ClientError)) throw error;
     const { receipt, transaction, mayHappenUntil, reason } = error;
     if (receipt !== undefined) return { receipt, error };
+    if (reason === "noReply") throw new CommandFailure("liveness", printable(`executed: ${error.advice}`));
     if (transaction === undefined && reason !== "unknownSender") throw failureOf(reason, error.message, error.cause);
     const why = printable(`${reason}: ${error.advice}`);
     if (transaction === undefined || mayHappenUntil === "never") throw new CommandFailure(rejected, `not executed: ${why}`);

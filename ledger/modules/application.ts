@@ -22,12 +22,13 @@ import { findMistakes, isRecord } from "../../types/modules/declaration_check.ts
 import { FIRST_TABLES_MAX, MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import type { Maturity } from "../../types/modules/maturity.ts";
 import { meantHint } from "../../types/near.ts";
-import type { InferShape } from "../../types/schema/index.ts";
+import type { InferShape, Shape } from "../../types/schema/index.ts";
 import type { BankCodeName, Members, ModuleContext, ObjectBank, ObjectTable, TableReader, ValuesOf } from "./context.ts";
 import { type DatabaseHandlers, databaseHandlersOf, findDatabaseMistakes, openDatabase, withDatabase } from "./database.ts";
 import type { Liability } from "./funds.ts";
 import { decoded, type Handlers, implement, type Migration, type ModuleState } from "./interface.ts";
 import { findReplacesMistakes, migrateAll } from "./migration.ts";
+import { findReplyMistakes, replying, withReplyEvent } from "./replies.ts";
 
 type Tables = Named<TableDeclaration>;
 type None = Record<never, never>;
@@ -57,10 +58,12 @@ export interface HookContext<T extends Tables = Tables, E extends Named<Fields> 
   readonly work: Pick<ModuleContext["work"], "left" | "charge">;
 }
 
-export interface OperationContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>, V extends Fields = Fields>
+export interface OperationContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>, V extends Fields = Fields, Reply = never>
   extends HookContext<T, E, V> {
   /** The account that signed the transaction and pays its fee. */
   readonly sender: AccountId;
+  /** Gives the caller the result that `replies` declares for this operation. Call it once, before you return "ok". */
+  readonly reply: (value: Reply) => void;
 }
 
 /** The readers of all tables of a declaration. */
@@ -83,10 +86,11 @@ export interface ApplicationHandlers<
   Q extends Named<QueryDeclaration> = Named<QueryDeclaration>,
   P extends ModuleApi = ModuleApi,
   V extends Fields = Fields,
+  R extends Named<Shape> = None,
 > extends DatabaseHandlers {
   /** One handler for each operation. Any result but "ok", and any throw, rolls the operation back. */
   readonly execute: {
-    readonly [K in keyof O]: (input: Values<O[K]>, context: OperationContext<T, E, V>) => "ok" | (keyof Errors & string) | BankCodeName;
+    readonly [K in keyof O]: (input: Values<O[K]>, context: OperationContext<T, E, V, K extends keyof R ? InferShape<R[K]> : never>) => "ok" | (keyof Errors & string) | BankCodeName;
   };
   /** One handler for each query. It returns undefined for "not found". */
   readonly respond?: {
@@ -103,7 +107,7 @@ export interface ApplicationHandlers<
   readonly liabilities?: (context: Omit<QueryContext<T, V>, "bank">) => Iterable<Liability>;
 }
 
-export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P, V> {
+export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P, V, R> {
   /** The name under which the client, the commands and the routes show the application. */
   readonly name: Name;
   /** 255 when left out. */
@@ -127,6 +131,8 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P, V> {
   /** Who pays for the rows of each table. In one that is left out, the sender of a new row locks a deposit until the row is deleted. */
   readonly rows?: NoInfer<{ readonly [K in keyof T]?: RowRule }>;
   readonly operations: O;
+  /** For each operation that returns something, its shape. It takes the same types as the output of a query. */
+  readonly replies?: R;
   readonly events?: E;
   /** For each error, what the sender can do about it. */
   readonly errors?: Errors;
@@ -161,6 +167,7 @@ const KEYS = [
   "gas",
   "rows",
   "hookWork",
+  "replies",
   "execute",
   "respond",
   "invariants",
@@ -179,14 +186,15 @@ export function defineApplication<
   Q extends Named<QueryDeclaration> = None,
   P extends DefinedApplication = DefinedApplication,
   V extends Fields = None,
+  R extends Named<Shape> = None,
 >(
-  definition: ApplicationDeclaration<Name, T, O, E, Errors, Q, P, V> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q, P, V>>,
+  definition: ApplicationDeclaration<Name, T, O, E, Errors, Q, P, V, R> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q, P, V, R>>,
 ): DefinedApplication<
-  ApiOf<{ id: number; name: Name; version: number; parameters: V; tables: T; operations: O; events: E; errors: Errors; queries: Q }>
+  ApiOf<{ id: number; name: Name; version: number; parameters: V; tables: T; operations: O; events: E; errors: Errors; queries: Q }> & { readonly replies?: R }
 > {
   if (!isRecord(definition as unknown)) throw new DeclarationError(definition, findMistakes(definition));
   const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...rest } = definition;
-  const { invariants = {}, liabilities, dropped, database, ...sections } = rest;
+  const { invariants = {}, liabilities, dropped, database, replies, ...sections } = rest;
   const declaration = { ...sections, id, version };
   const mistakes = [
     ...findMistakes(declaration, KEYS, FIRST_TABLES_MAX),
@@ -195,17 +203,25 @@ export function defineApplication<
     ...HOOKS.flatMap((hook) => (definition[hook] === undefined ? [] : findFunctionMistakes(definition[hook], hook))),
     ...findInvariantMistakes(invariants),
     ...findDatabaseMistakes(database, sections.tables),
+    ...findReplyMistakes(definition),
     ...findPreviousMistakes({ previous, dropped }, declaration),
   ];
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const handlers = { execute, respond, activate, beginBlock, endBlock, invariants, liabilities };
   Object.assign(handlers, databaseHandlersOf(database, version, previous));
   const tables = mapValues(sections.tables ?? ({} as Tables), (table) => ({ ...table, ordered: table.ordered ?? true }));
-  const next = defineModule(withDatabase({ ...declaration, tables } as ModuleDeclaration, database, previous));
+  const events = withReplyEvent(sections.events, { replies, previous });
+  const next = defineModule(withDatabase({ ...declaration, tables, events } as ModuleDeclaration, database, previous));
   // UP18: a table that is left out is no mistake here, since a chain may have taken this version already.
   const untrue = findReplacesMistakes({ ...(previous && { previous }), next }, { hasActivate: activate !== undefined });
   if (untrue.length > 0) throw new DeclarationError(declaration, untrue);
-  return { ...next, handlers, previous, ...(dropped && { dropped, follows: previous?.version ?? 0 }) } as never;
+  return {
+    ...next,
+    ...(Object.keys(replies ?? {}).length > 0 && { replies }),
+    handlers,
+    previous,
+    ...(dropped && { dropped, follows: previous?.version ?? 0 }),
+  } as never;
 }
 
 /** Recognises an application by its shape, since it may come from another copy of this package. */
@@ -240,7 +256,11 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
         decoded(
           module,
           name,
-          contained((input) => handler(input, { ...context(), sender: module.sender.id })),
+          contained(
+            replying(module, { name, shape: api.replies?.[name] }, (input, reply) =>
+              handler(input, { ...context(), sender: module.sender.id, reply }),
+            ),
+          ),
         ),
       ),
       queries: mapValues(respond, (handler) => contained((input: Values) => handler(input, context()))),

@@ -146,6 +146,8 @@ export interface Sender {
   readonly id: AccountId;
   /** The id as eight words. Do not write to them. */
   readonly words: Uint32Array;
+  /** RE1: the first slot of the operation in its transaction. */
+  readonly slot: number;
   /** MK30: a program or another chain acts as this account, which may have no key. */
   readonly isInCall: boolean;
 }

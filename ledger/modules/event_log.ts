@@ -5,6 +5,7 @@ import { concatBytes, writeHex } from "../../types/bytes.ts";
 import { type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { ModuleEvent } from "../../types/modules/event.ts";
+import { EVENTS_DEPTH } from "../../types/modules/limits.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { NodeList } from "../tables/hash_batch.ts";
 import { rootOfPairs } from "../tables/merkle_list.ts";
@@ -13,7 +14,7 @@ import { RECORD_BYTES } from "../tables/record_layout.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 import type { Frame } from "./frame.ts";
 import type { LayoutWords } from "./layout_words.ts";
-import { BLOCK_EVENT_BYTES_MAX, BLOCK_EVENTS_MAX, EVENTS_DEPTH } from "./limits.ts";
+import { BLOCK_EVENT_BYTES_MAX, BLOCK_EVENTS_MAX } from "./limits.ts";
 
 export class EventLog implements Undoable {
   readonly #undo: UndoLog;

@@ -54,6 +54,8 @@ export class Frame {
   stack = "";
   /** The transaction of the running operation. */
   transaction: TransactionHash | undefined;
+  /** RE1: where that operation begins in it. */
+  slot = 0;
   #failures: ModuleFailure[] = [];
   /** What `halt` was given. */
   #fatal: { readonly error: unknown } | undefined;

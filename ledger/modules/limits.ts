@@ -23,8 +23,6 @@ export const PAGE_SKIPS_MAX = 256;
 /** MK13: once the events of a block reach either bound, an operation that emits another one fails. */
 export const BLOCK_EVENTS_MAX = 2 ** 18;
 export const BLOCK_EVENT_BYTES_MAX = 16 * 1024 * 1024;
-/** log2 of the limit of a module's list of events in one block. */
-export const EVENTS_DEPTH = 32;
 
 /** The result of a block reports at most so many failures of handlers, and so much text for each. */
 export const BLOCK_FAILURES_MAX = 16;

@@ -95,6 +95,7 @@ export class LongExecutor {
     if (operation.prepaid !== undefined && !this.runtime.isPrepaid) return OPERATION_CODES.insufficientFunds;
     const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
     if (refusal !== 0) return refusal;
+    this.runtime.frame.slot = first;
     if (operation.prepaid === undefined) return this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
     return this.runtime.frame.work.withPrepaid(() => this.runtime.runOperation(instance, operation, this.#payloadWords, transaction));
   }

@@ -215,6 +215,9 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
       get words() {
         return senderWords();
       },
+      get slot() {
+        return frame.transaction === undefined ? 0 : frame.slot;
+      },
       get isInCall() {
         return environment.isInCall();
       },

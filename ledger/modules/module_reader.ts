@@ -73,7 +73,7 @@ export function createModulesReader(current: () => Parts): ModulesReader {
 function activeModulesOf(parts: Parts): readonly ActiveModule[] {
   const { state, runtime } = parts;
   const legacy = state.tree.modules.filter(({ api }) => api.legacy !== undefined);
-  return [...legacy, ...runtime.instances.map(({ stored }) => stored)].map(({ api, planned, fromHeight, stores, archive }) => {
+  return [...legacy, ...runtime.instances.map(({ stored }) => stored)].map(({ api, planned, fromHeight, stores, archive, events }) => {
     const instance = runtime.instanceOf(api.id);
     return {
       api,
@@ -82,6 +82,7 @@ function activeModulesOf(parts: Parts): readonly ActiveModule[] {
       parameters: instance?.parameters ?? {},
       account: moduleAccountOf(api.id),
       archive,
+      newestEvents: () => events.newest(),
       tables: Object.setPrototypeOf(
         Object.fromEntries(stores.map((store) => [store.api.name, tableReaderOf(store)])),
         null,

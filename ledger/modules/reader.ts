@@ -7,6 +7,8 @@ import type { PlanCodeName } from "../../types/modules/result_codes.ts";
 import type { WholeTable } from "../../types/modules/table_proof.ts";
 import type { PlannedModule, SignedPlan, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import type { Archive } from "../tables/archive.ts";
+import type { NewestEntry } from "../tables/merkle_list.ts";
+import type { FrozenTable } from "../tables/record_table.ts";
 import type { TableReader } from "./context.ts";
 
 export interface ModulesReader {
@@ -38,6 +40,8 @@ export interface ActiveModule {
   readonly tables: Readonly<Record<string, TableReader>>;
   /** MK24: of a privileged module. */
   readonly archive?: Pick<Archive, "release"> | undefined;
+  /** RE3: the entry of the last block in the module's event history. Call it only after a block in which the module had events. */
+  readonly newestEvents: () => NewestEntry;
   /** The input must pass the checks of the query's fields. */
   query(name: string, input: Values): QueryResult;
 }
@@ -71,4 +75,17 @@ export interface FrozenModules {
   /** All records of one of a module's first tables, with the path from the table's root. For a module that was not active there are no
    *  records, and the path begins at its empty leaf. */
   proveWhole(wanted: { readonly module: number; readonly number: number }): WholeTable;
+  /** Undefined if no module with this id was active. */
+  moduleOf(id: number): FrozenModule | undefined;
+}
+
+/** What a proof with shared paths needs of one module (RE4, PQ2). */
+export interface FrozenModule extends Pick<ActiveModule, "api" | "planned" | "fromHeight"> {
+  /** The length of its event history. */
+  readonly eventEntries: number;
+  readonly tables: readonly FrozenTable[];
+  /** The state's meta record. */
+  readonly meta: Uint8Array;
+  /** The nodes for `PathReader.reachesState`, from these leaves of the module. `withMeta`: the reader does not have the meta record. */
+  pathOf(leaves: readonly number[], how: { readonly withMeta: boolean }): Uint8Array[];
 }

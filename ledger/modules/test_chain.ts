@@ -7,6 +7,8 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/parameters.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { isReply } from "../../types/modules/replies.ts";
+import { replyIn } from "./replies.ts";
 import { atVersion } from "../../types/modules/versions.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -33,6 +35,8 @@ export interface TestChain<A extends ModuleApi = ModuleApi> {
   };
   /** The events of the last block. */
   readonly events: readonly { readonly name: keyof A["events"]; readonly fields: Values }[];
+  /** The reply of the operation in the last block, as a client gets it. Undefined if it had none. */
+  readonly reply: Values | undefined;
   readonly height: number;
   /** Each block is 1 ms after the one before, unless `advance` says otherwise. */
   readonly timeMs: number;
@@ -132,11 +136,15 @@ function chainOf(run: Run, account = createNames()): TestChain {
     },
     get events() {
       const layouts = Object.values(run.module.api.events);
-      const own = (run.last?.moduleEvents ?? []).filter(({ module }) => module === run.module.api.id);
-      return own.map(({ event, payload }) => {
-        const layout = layouts[event] as Layout;
-        return { name: layout.name, fields: layout.decode(payload, 0) as Values };
-      });
+      return run.events
+        .filter((event) => !isReply(run.module.api, event))
+        .map(({ event, payload }) => {
+          const layout = layouts[event] as Layout;
+          return { name: layout.name, fields: layout.decode(payload, 0) as Values };
+        });
+    },
+    get reply() {
+      return run.events.map((event) => replyIn(run.module.api, event)).find((reply) => reply !== undefined);
     },
     get height() {
       return run.ledger.height;

@@ -15,6 +15,7 @@ import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.
 import { createLayout, encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
 import { droppedVersionText } from "../../types/modules/replacement.ts";
+import type { ModuleEvent } from "../../types/modules/event.ts";
 import { localErrorsOf } from "../../types/modules/result_codes.ts";
 import { revisionModuleOf } from "../../types/modules/revision.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
@@ -83,6 +84,11 @@ export class Run {
 
   get module(): ActiveModule {
     return this.ledger.modules.active.at(-1) as ActiveModule;
+  }
+
+  /** Those of the module in the last block. */
+  get events(): readonly ModuleEvent[] {
+    return (this.last?.moduleEvents ?? []).filter(({ module }) => module === this.module.api.id);
   }
 
   operate(sender: AccountId, layout: Layout, input: Values = {}): string {

@@ -2,6 +2,7 @@
  *
  *  A key is found by today's index and order, and then read from the frozen records, so later changes do not count. */
 
+import { modulePathOf } from "../../crypto/merkle_paths.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import { compareTableKeys, ENTRY_STATUS } from "../../types/modules/table_layout.ts";
@@ -11,7 +12,7 @@ import type { EntryStore } from "../modules/entry_store.ts";
 import { LayoutWords } from "../modules/layout_words.ts";
 import { furtherSiblingsOf, moduleLeavesOf, settingsHashOf, siblingsOf } from "../modules/module_root.ts";
 import { rootsOf } from "../modules/module_tree.ts";
-import type { FrozenModules } from "../modules/reader.ts";
+import type { FrozenModule, FrozenModules } from "../modules/reader.ts";
 import { ZERO_ROOTS } from "../tables/pair_hasher.ts";
 import type { FrozenTable } from "../tables/record_table.ts";
 import { recordRoot, siblingsIn } from "./state_root.ts";
@@ -21,12 +22,14 @@ export function freezeModules(state: LedgerState): FrozenModules | undefined {
   const { fields, hashPair, meta } = state;
   const tree = state.tree.hash();
   if (tree === undefined) return undefined;
-  const metaRoot = recordRoot(meta.bytes, hashPair);
+  const metaBytes = meta.bytes;
+  const metaRoot = recordRoot(metaBytes, hashPair);
   const left = hashPair(hashPair(fields.accounts, fields.senders), hashPair(fields.pendings, fields.assets));
   const stateSiblings = [fields.builders, hashPair(fields.markets, fields.history), left];
   const modules = state.tree.modules.map((stored) => ({
     stored,
     roots: rootsOf(stored),
+    eventEntries: stored.events.count,
     tables: stored.stores.map(({ table }) => table.freeze()),
   }));
   return {
@@ -50,6 +53,18 @@ export function freezeModules(state: LedgerState): FrozenModules | undefined {
         stateSiblings,
       });
       return { value: found.value, proof };
+    },
+    moduleOf(id) {
+      const module = modules.find(({ stored }) => stored.api.id === id);
+      if (module === undefined) return undefined;
+      const { api, planned, fromHeight } = module.stored;
+      const pathOf: FrozenModule["pathOf"] = (leaves, { withMeta }) => [
+        ...modulePathOf(leaves, moduleLeavesOf(module.roots, hashPair)),
+        ...siblingsOf(tree, id),
+        ...(withMeta ? [metaRoot] : []),
+        ...stateSiblings,
+      ];
+      return { api, planned, fromHeight, eventEntries: module.eventEntries, tables: module.tables, meta: metaBytes, pathOf };
     },
     proveWhole({ module: id, number }) {
       const above = [...siblingsOf(tree, id), MODULES_TAG, metaRoot, ...stateSiblings];

@@ -3,6 +3,7 @@
 
 import { sha256 } from "../../crypto/hashes.ts";
 import type { Receipts } from "../../types/application.ts";
+import { assert } from "../../types/assert.ts";
 import { copyHash, hashesOf } from "../../types/collections/hash_column.ts";
 import { type Outcome, outcomesOf } from "../../types/transactions/receipt_column.ts";
 import { type HashPair, listRoot } from "../proofs/state_root.ts";
@@ -70,12 +71,20 @@ export function outcomeOf(code: number, operationCodes: readonly number[]): Uint
   return outcome;
 }
 
+/** The last entry of a history, with the nodes to the left of its path, from the leaves up. */
+export interface NewestEntry {
+  readonly position: number;
+  readonly entry: Uint8Array;
+  readonly left: readonly Uint8Array[];
+}
+
 /** X59: List[Bytes32, 2^HISTORY_DEPTH] with one entry for each height, genesis included. */
 export class HistoryList {
   /** By depth, the root of the complete subtree that awaits its right sibling. It is valid where the count has that bit set. */
   readonly #edge: Uint8Array[];
   readonly #hashPair: HashPair;
   #count: number;
+  #newest: Uint8Array | undefined;
   /** Undefined after a change. */
   #root: Uint8Array | undefined;
 
@@ -101,12 +110,20 @@ export class HistoryList {
   }
 
   #append(entry: Uint8Array): void {
+    this.#newest = entry;
     let node = entry;
     let depth = 0;
     for (let rest = this.#count; rest % 2 === 1; rest = (rest - 1) / 2) node = this.#hashPair(this.#edge[depth++] as Uint8Array, node);
     this.#edge[depth] = node;
     this.#count++;
     this.#root = undefined;
+  }
+
+  /** Call it after an append, which leaves the edge of the shorter list where it was. */
+  newest(): NewestEntry {
+    assert(this.#newest !== undefined, "an entry was appended since the list was loaded");
+    const position = this.#count - 1;
+    return { position, entry: this.#newest, left: this.#edge.filter((_, depth) => hasBit(position, depth)) };
   }
 
   root(): Uint8Array {
@@ -133,6 +150,7 @@ export class HistoryList {
   load(count: number, edge: readonly Uint8Array[]): boolean {
     this.#count = count;
     this.#root = undefined;
+    this.#newest = undefined;
     let taken = 0;
     for (let depth = 0; depth < HISTORY_DEPTH; depth++) {
       if (!hasBit(count, depth)) continue;

@@ -62,6 +62,7 @@ export async function loadApplication(path: string, { copy, observe = hangExitOb
       costs,
       follows: given.follows,
       replaces: given.replaces,
+      replies: given.replies,
       queries: withOutputs(rebuilt.api, given),
       ...(given.earlier && withEarlier(rebuilt.api, given.earlier.map(rebuild))),
     };

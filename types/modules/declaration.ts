@@ -117,6 +117,8 @@ export interface ModuleApi {
   readonly errors: Named<ErrorApi>;
   readonly queries: Named<QueryApi>;
   readonly database?: string | undefined;
+  /** RE2: of an application, by operation. Like the outputs of queries, their shapes are no part of the hash. */
+  readonly replies?: Named<Shape> | undefined;
   readonly legacy: LegacyPlacement | undefined;
   readonly costs: Costs;
   /** A node has loaded it from the file of `--application`. */

@@ -32,6 +32,7 @@ export const declarationSchema = t
     events: t.list(layout, EVENTS_MAX),
     errors: t.list(t.object({ name: t.string, advice: t.string }), ERRORS_MAX),
     queries: t.list(t.object({ name: t.string, path: t.optional(t.string), input: fields, output: fields }), QUERIES_MAX),
+    replies: t.optional(t.list(layout, OPERATIONS_MAX)).describe("By the name of an operation."),
   })
   .named("Declaration");
 
@@ -68,6 +69,7 @@ export function declarationToJson(api: ModuleApi): DeclarationJson {
       input: fieldsToJson(input),
       output: fieldsToJson(output),
     })),
+    ...(api.replies && { replies: Object.entries(api.replies).map(([name, shape]) => ({ name, fields: fieldsToJson(shape) })) }),
   };
 }
 
@@ -103,7 +105,12 @@ export function declarationFromJson(json: unknown): { readonly api: ModuleApi } 
       errors: byName(read.errors, ({ advice }) => advice),
       queries: byName(read.queries, ({ path, input, output }) => ({ path, input: fieldsOf(input), output: fieldsOf(output) })),
     } as unknown as ModuleDeclaration);
-    return repeated.length === 0 ? { api } : { error: `the name ${JSON.stringify(repeated[0])} appears twice in one list` };
+    // A reply's field of an unknown kind is read as any JSON.
+    const shapeOf = ({ fields }: Infer<typeof layout>) => byName(fields, (each) => fieldFromJson(each) ?? t.json);
+    const replies = read.replies && { replies: byName(read.replies, shapeOf) };
+    return repeated.length === 0
+      ? { api: { ...api, ...replies } }
+      : { error: `the name ${JSON.stringify(repeated[0])} appears twice in one list` };
   } catch (error) {
     if (error instanceof DeclarationError) return { error: error.message };
     throw error;

@@ -13,6 +13,8 @@ export const TABLES_MAX = FIRST_TABLES_MAX + 2 ** FURTHER_DEPTH - 1;
 /** The number of an operation or an event is one byte. */
 export const OPERATIONS_MAX = 256;
 export const EVENTS_MAX = 256;
+/** log2 of the limit of a module's list of events in one block. */
+export const EVENTS_DEPTH = 32;
 export const QUERIES_MAX = 256;
 /** A result is one byte, and the codes below this one are the kernel's. */
 export const ERROR_CODE_FIRST = 128;

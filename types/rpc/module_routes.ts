@@ -27,6 +27,11 @@ const count = parameter(t.integer(1, PAGE_COUNT_MAX), { default: 50 });
 const next = t.nullable(t.string).describe("Asks for the next page; null on the last one.");
 const inactive = { moduleInactive: "the module is not active on this chain" };
 
+export const certifiedHeader = {
+  header: t.hex(ENCODING_BYTES_MAX).describe("The encoded header that names the state root."),
+  certificate: t.hex(ENCODING_BYTES_MAX).describe("The encoded commit certificate of that header."),
+};
+
 const version = { id: t.u8, name: t.string, version: t.u16, declarationHash: t.hash };
 const parameters = t.json.describe("By name, as the module declares them.");
 
@@ -141,8 +146,7 @@ export function tableRoutesOf({ name }: Pick<ModuleApi, "name">, table: TableApi
         height: stateHeight,
         value,
         proof: t.nullable(t.hex(PROOF_BYTES_MAX)).describe("Null for a missing key of a table that is not ordered."),
-        header: t.hex(ENCODING_BYTES_MAX).describe("The encoded header that names the state root."),
-        certificate: t.hex(ENCODING_BYTES_MAX).describe("The encoded commit certificate of that header."),
+        ...certifiedHeader,
       }),
     }),
   };

@@ -3,8 +3,8 @@
 
 import type { BlockChange, DefinedChaos } from "../../../ledger/modules/chaos_definition.ts";
 import type { QueryResult } from "../../../ledger/modules/reader.ts";
-import { findOutputError } from "../../../node/modules/query_output.ts";
 import type { Layout, ModuleApi, QueryApi, Values } from "../../../types/modules/declaration.ts";
+import { findOutputError } from "../../../types/modules/output.ts";
 import { describeInput, describeOperation } from "../counterexample.ts";
 import { describeThrow } from "../tally.ts";
 import { createQueryInputs, type Example, examplesOf, QUERY_INPUTS_MAX } from "./query_inputs.ts";

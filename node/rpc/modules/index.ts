@@ -9,6 +9,7 @@ import type { NodeModule } from "../../modules/interface.ts";
 import type { ServiceContext } from "../../modules/service.ts";
 import type { ModulesCore } from "./core.ts";
 import { openDroppedPlan } from "./dropped_plan.ts";
+import { createReplies } from "./replies.ts";
 import { moduleRoutes } from "./routes.ts";
 import { ROUTES_WITHOUT_LEDGER } from "./upgrades.ts";
 
@@ -30,6 +31,7 @@ function start(context: ServiceContext): ModulesCore {
   const { chainId, ledger, certified, loadModules, catalog, dataDirectory, keepsHistory, log, own } = context;
   const events = keepsHistory ? openKeeper(EVENTS_KEEPER, chainId, context) : undefined;
   const droppedPlan = openDroppedPlan({ chainId, dataDirectory, log });
+  const replies = createReplies(context);
   let quietUntilMs = 0;
   return {
     chainId,
@@ -39,6 +41,7 @@ function start(context: ServiceContext): ModulesCore {
     catalog,
     isValidator: own !== undefined,
     droppedPlan,
+    replies,
     events: events?.ask,
     queryTime: createBudget({ ...QUERY_TIME, nowMs: performance.now() }),
     onQueryFailure(failure) {
@@ -48,9 +51,10 @@ function start(context: ServiceContext): ModulesCore {
     },
     onExecuted({ height, timeMs }, { moduleEvents = [], moduleFailures }) {
       if (moduleFailures !== undefined) droppedPlan.note(height, moduleFailures);
+      const recorded = replies.note(height, moduleEvents);
       const since = activeSince(ledger.modules.active.filter(({ api }) => api.legacy === undefined));
       if (events === undefined || since === undefined) return;
-      const bare = moduleEvents.map(({ attachment: _, ...event }) => event);
+      const bare = recorded.map(({ attachment: _, ...event }) => event);
       events.tell(bare.reduce((sum, { payload }) => sum + EVENT_BYTES + payload.length, 0)).note({ height, since, timeMs, events: bare });
     },
     beforeSnapshot: () => events?.call.sync(),

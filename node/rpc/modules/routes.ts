@@ -4,15 +4,17 @@ import type { ActiveModule } from "../../../ledger/modules/reader.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../../types/modules/declaration.ts";
 import { findPrefixError } from "../../../types/modules/key_prefix.ts";
+import { findOutputError } from "../../../types/modules/output.ts";
+import { ownEventsOf, replyEventOf } from "../../../types/modules/replies.ts";
 import { eventsRouteOf, FILTER_PREFIX, KEY_PREFIX, queryRouteOf, tableRoutesOf, takesFast } from "../../../types/rpc/module_routes.ts";
 import { keyOfEvents } from "../../history/module_events.ts";
-import { findOutputError } from "../../modules/query_output.ts";
-import { badRequest, busy, failureResponse, moduleInactive, notFound, type RpcFailure } from "../http/errors.ts";
+import { badRequest, busy, failureResponse, moduleInactive, notFound } from "../http/errors.ts";
 import { type MountedRoutes, type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 import { serveDeposits } from "./deposits.ts";
 import { encodeRoute } from "./encode.ts";
 import { serveGas } from "./gas.ts";
+import { NOT_CERTIFIED } from "./not_certified.ts";
 import { upgradeRoutes } from "./upgrades.ts";
 
 /** One version of a module. Its handlers run only while it is the active one. */
@@ -38,7 +40,8 @@ const derivedRoutes = (served: Served): ServedRoute[] => [
   ...Object.values(served.api.tables).flatMap((table) => tableRoutes(served, table)),
   ...Object.values(served.api.queries).map((query) => queryRoute(served, query, undefined)),
   ...Object.values(served.api.operations).map((operation) => encodeRoute(served.api, operation)),
-  ...[undefined, ...Object.values(served.api.events)].map((event) => eventsRoute(served, event)),
+  ...[undefined, ...ownEventsOf(served.api)].map((event) => eventsRoute(served, event)),
+  ...(replyEventOf(served.api) === undefined ? [] : [served.replies.routeOf(served.api)]),
 ];
 
 const routesWithOwnPaths = (served: Served): ServedRoute[] =>
@@ -57,15 +60,6 @@ function routesOfVersion(api: ModuleApi, core: ModulesCore, routesOf: (served: S
     },
   }));
 }
-
-const NOT_CERTIFIED: RpcFailure = {
-  status: 503,
-  code: "notCertified",
-  message: "this node has no certified state of the module yet",
-  canRetry: true,
-  advice: "ask again in a moment; if that lasts, `sealstone why` says what finality waits for",
-  retryAfterMs: 200,
-};
 
 function tableRoutes({ api, ledger, certified, active }: Served, table: TableApi): ServedRoute[] {
   const routes = tableRoutesOf(api, table);
