@@ -35,7 +35,7 @@ export function verifyReplies({ root, api, transaction, height, replies, proof }
   return paths.reachesState(root, { id: api.id, leaves: [[MODULE_LEAVES.events, history]] });
 }
 
-/** MK13. */
+/** An event is hashed with its number in front (MK13). */
 function eventHashOf(event: number, { slot, operation, json }: ShownReply): Uint8Array {
   const message = new Uint8Array(1 + REPLY_LAYOUT.bytes);
   message[0] = event;

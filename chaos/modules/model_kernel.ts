@@ -50,10 +50,9 @@ export interface KernelModelOptions {
 }
 
 /** The transaction that an operation stands in. */
-export interface RunContext {
+export interface RunContext extends Pick<Call, "slot"> {
   readonly sender: string;
   readonly transaction: string | undefined;
-  readonly slot: number;
   readonly isAlone: boolean;
 }
 

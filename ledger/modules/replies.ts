@@ -1,7 +1,6 @@
 /** The replies of an application's operations (RE1, RE2): their declaration, and `reply` of a handler's context. Loads in browsers. */
 
-import { sha256 } from "../../crypto/hashes.ts";
-import { toHex } from "../../types/bytes.ts";
+import { sha256 } from "../../crypto/application_hash.ts";
 import type { Fields, ModuleApi, Named, Values } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import type { ModuleEvent } from "../../types/modules/event.ts";
@@ -71,7 +70,7 @@ export function replying<Input, Result>(
     // RE2: a client that sees "ok" then knows that a reply exists, so no node can hide it.
     if (json === undefined) throw new TypeError(`${api.name}.${name} declares a reply, so it must call reply(…) before it returns "ok"`);
     // A program's call has slots of its own, which a client would take for those of the transaction.
-    if (sender.isInCall !== true) emit[REPLY_EVENT]?.({ slot: sender.slot, operation, hash: toHex(sha256(json)) }, json);
+    if (sender.isInCall !== true) emit[REPLY_EVENT]?.({ slot: sender.slot, operation, hash: sha256(json) }, json);
     return result;
   };
 }
