@@ -157,12 +157,14 @@ function createModuleClient(api: ModuleApi, { send, session }: { readonly send: 
     ({ name }) =>
       (input: unknown = {}): ModuleOperation => ({ api, name, input }),
   );
+  // The node inside this program executes only final blocks, so a proof would cost a block and add nothing (EN7).
+  const believes = session.ownNode !== undefined && api.database !== undefined;
   return {
     ...mapValues(
       operations,
       (operation): OperationMethod =>
         (input, options) =>
-          send([operation(input)], options),
+          send([operation(input)], believes ? { ...options, prove: options?.prove ?? false } : options),
     ),
     ...mapValues(api.tables, (table) => createTableClient(api, table, createRead(session, api, { section: "tables", name: table.name }))),
     ...mapValues(api.queries, (query) => createQueryMethod(api, query, createRead(session, api))),

@@ -156,6 +156,12 @@ export interface ProvenReadOptions extends ReadOptions {
   readonly linearizable?: boolean | undefined;
 }
 
+export interface QueryOptions extends ProvenReadOptions {
+  /** For an application with a database: runs the query here, on pages that a certified state root proves. Default: the output is one
+   *  node's word. */
+  readonly prove?: boolean | undefined;
+}
+
 /** `height`: the value describes the state after this block. */
 export type ReadResult<Value> = { readonly ok: true; readonly value: Value; readonly height: Height } | Failure;
 /** `header`: the certified header that names the state root. */
@@ -225,10 +231,10 @@ type ReplyOf<A, Operation> = A extends { readonly replies?: infer R }
 type ShapeValue<S> = S extends Shape ? (string extends keyof S ? unknown : InferShape<S>) : unknown;
 
 /** The output is undefined if the query found nothing. */
-export type QueryMethod<Q extends QueryApi = QueryApi> = (
-  input: Input<Q["input"]>,
-  options?: ReadOptions,
-) => Promise<ReadResult<InferShape<Q["output"]> | undefined>>;
+export interface QueryMethod<Q extends QueryApi = QueryApi> {
+  (input: Input<Q["input"]>, options: QueryOptions & { readonly prove: true }): Promise<ProofResult<InferShape<Q["output"]> | undefined>>;
+  (input: Input<Q["input"]>, options?: QueryOptions): Promise<ReadResult<InferShape<Q["output"]> | undefined>>;
+}
 
 export type EventMethod<F extends Fields = Fields> = (filter?: EventFilter<F>, options?: ReadOptions) => Promise<ReadResult<EventPage<F>>>;
 

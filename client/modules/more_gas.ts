@@ -1,7 +1,7 @@
 /** GW12: after `workExceeded`, finds the gas that is missing, and whether the operations may be sent again. GW18: sends again
  *  what a block had no work for. */
 
-import { GAS_KIND, gasSlot } from "../../types/fees/work.ts";
+import { GAS_KIND, gasSlot, SLOT_GAS_MAX } from "../../types/fees/work.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -12,6 +12,10 @@ import type { Session } from "./session.ts";
 
 /** How often the operations are sent again. */
 const REPEATS_MAX = 2;
+/** The margin of a first repeat, if the operations use a database. An estimate misses a page split that another call has done since, or
+ *  will leave to this one. */
+const SPLIT_GAS = 128;
+const UNEVEN_WORK = "The operations needed more gas than they had, as when a page of the database splits.";
 const FULL_BLOCKS_MAX = 8;
 const WAS_SEALED = "They were sealed and are public now, so they were not sent again. An open transaction gets its gas by itself.";
 
@@ -19,6 +23,7 @@ interface Sending {
   readonly session: Session;
   readonly slots: readonly Operation[];
   readonly options: TransactionOptions;
+  readonly usesDatabase?: boolean;
   /** Sends these slots with a new nonce. */
   send(slots: readonly Operation[]): Promise<OperationResult>;
   /** Proves the result of what `send` has sent last. */
@@ -40,14 +45,19 @@ export async function sendWithGas(sending: Sending): Promise<OperationResult> {
     const codes = result.status.operationCodes;
     const undone = slots.filter(({ kind }, at) => kind !== GAS_KIND && codes[at] !== OPERATION_CODES.ok);
     const estimate = await estimateAt(session, undone, options.signal);
-    const extra = estimate === undefined ? 0 : extraGasOf(estimate);
-    if (estimate === undefined || extra === 0) return result;
-    const needs = `The operations that failed need ${estimate.isComplete ? "" : "more than "}${estimate.gasNeeded} gas, and have ${estimate.gas}.`;
-    const advice = `${needs} ${estimate.isComplete ? `Send them again with gasSlot(${extra}) as the last operation.` : "Split them."}`;
+    const lacking = estimate === undefined ? 0 : extraGasOf(estimate);
+    const extra = Math.min(SLOT_GAS_MAX, lacking + (sending.usesDatabase === true ? SPLIT_GAS * 4 ** repeats : 0));
+    if (extra === 0) return result;
+    const isComplete = estimate?.isComplete !== false;
+    const needs =
+      estimate === undefined || lacking === 0
+        ? UNEVEN_WORK
+        : `The operations that failed need ${isComplete ? "" : "more than "}${estimate.gasNeeded} gas, and have ${estimate.gas}.`;
+    const advice = `${needs} ${isComplete ? `Send them again with gasSlot(${extra}) as the last operation.` : "Split them."}`;
     const hasNoneRun = result.proven === "result" && undone.length === slots.length;
     // Others could trade ahead of a content that is public now.
     if (sending.wasSealed()) return Object.assign(result, { advice: `${advice} ${WAS_SEALED}` });
-    if (!mayRepeat || !estimate.isComplete || !hasNoneRun || repeats === REPEATS_MAX) return Object.assign(result, { advice });
+    if (!mayRepeat || !isComplete || !hasNoneRun || repeats === REPEATS_MAX) return Object.assign(result, { advice });
     sent = await sendUntilRun(sending, [...slots, gasSlot(extra)]);
     if (sent.type === "notSent") return Object.assign(result, { advice: `${advice} That was not possible (${sent.reason}).` });
   }

@@ -1,4 +1,4 @@
-/** Reads with failover: any request, and a module's tables, queries and events. Only `prove` is verified; the others are what one node reports (CL6). */
+/** Reads with failover: any request, and a module's tables, queries and events. Only `prove`, as a method or an option, is verified; the others are what one node reports (CL6). */
 
 import type { Height } from "../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../types/modules/declaration.ts";
@@ -23,7 +23,7 @@ import type { Member } from "./activation.ts";
 import { readCurrent } from "./consistency.ts";
 import { orThrow } from "./errors.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
-import type { EventMethod, EventPage, ProofResult, QueryMethod, ReadOptions, ReadResult, TableClient } from "./interface.ts";
+import type { EventMethod, EventPage, ProofResult, QueryMethod, QueryOptions, ReadOptions, ReadResult, TableClient } from "./interface.ts";
 import type { Node } from "./nodes.ts";
 import { renewProgress } from "./progress.ts";
 import type { Session } from "./session.ts";
@@ -129,9 +129,16 @@ function checkPrefix(table: TableApi, prefix: unknown): Failure | undefined {
 export function createQueryMethod(api: ModuleApi, query: QueryApi, read: Read): QueryMethod {
   const route = queryRouteOf(api, query);
   const layout = createLayout(query.name, query.number, query.input);
-  return async (input, options) =>
-    checkInput(layout, input) ??
-    read(options, async ({ call }, signal) => resultOf(await call(route, input, { signal }), ({ output }) => output ?? undefined));
+  async function ask(input: Values, options: QueryOptions = {}): Promise<ReadResult<Values | undefined>> {
+    const { prove = false } = options;
+    const failure = typeof prove === "boolean" ? checkInput(layout, input) : fail("badInput", "`prove` must be true or false.");
+    if (failure !== undefined) return failure;
+    if (!prove)
+      return read(options, async ({ call }, signal) => resultOf(await call(route, input, { signal }), ({ output }) => output ?? undefined));
+    const { askProven, findProvingError } = await import("./proven_query.ts");
+    return findProvingError(api) ?? read(options, (node, signal) => askProven(node, { api, query, input }, signal));
+  }
+  return ask as QueryMethod;
 }
 
 export function createEventMethod(api: ModuleApi, event: Layout, read: Read): EventMethod {

@@ -3,7 +3,7 @@
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
 import type { PreparedTransaction } from "../open.ts";
-import type { OperationResult, ResumeOptions } from "./interface.ts";
+import type { OperationOptions, OperationResult, ResumeOptions } from "./interface.ts";
 import { withProve } from "./later_proof.ts";
 import type { Session } from "./session.ts";
 import type { EncodedOperations } from "./transactions.ts";
@@ -15,7 +15,7 @@ interface Replying {
   /** Unknown for bytes that another process has signed. */
   readonly parts: Parts | undefined;
   readonly transaction: PreparedTransaction | Uint8Array;
-  readonly options: ResumeOptions;
+  readonly options: Pick<OperationOptions, "signal" | "join">;
 }
 
 export const declaresReply = ({ api, name = "" }: Parts[number]): boolean => Object.hasOwn(api?.replies ?? {}, name);
@@ -39,7 +39,11 @@ export function createReplies(session: Session, resumeBare: Resume) {
     const apis = due === undefined ? [...used.values()] : [...new Set(due.map(({ api }) => api as ModuleApi))];
     const transaction = given instanceof Uint8Array ? { hash: result.hash, bytes: given } : given;
     if (parts !== undefined) partsOf.set(transaction, parts);
-    const again = { transaction, resume: (same: PreparedTransaction, how?: ResumeOptions) => resume(same, { part: result.part, ...how }) };
+    const again = {
+      transaction,
+      resume: (same: PreparedTransaction, how?: ResumeOptions) =>
+        resume(same, { part: result.part, ...(options.join === false && { join: false }), ...how }),
+    };
     // An unproven failure may turn out to be a success, so its `prove` must bring the replies too.
     if (apis.length === 0 || !operationCodes.includes(OPERATION_CODES.ok))
       return result.proven === "none" && parts?.some(declaresReply) === true ? withProve({ ...result }, again) : result;

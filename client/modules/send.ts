@@ -74,7 +74,8 @@ export function createTransactions(session: Session): Transactions {
     const how = { parts: rest.parts, codes: given.codes, signal: given.signal };
     const wasSealed = (): boolean => last === undefined || isEnvelope(last);
     const prove = () => shares.resultOf(last as PreparedTransaction, (whole) => awaitResult(session, whole, how));
-    const sending = sendWithGas({ session, slots, options, send, wasSealed, prove });
+    const usesDatabase = rest.parts.some(({ api }) => api?.database !== undefined);
+    const sending = sendWithGas({ session, slots, options, usesDatabase, send, wasSealed, prove });
     if (!rest.parts.some(declaresReply)) return sending;
     return sending.then((result) => replies.add(result, { parts: rest.parts, transaction: last as PreparedTransaction, options }));
   }

@@ -58,8 +58,12 @@ export interface HookContext<T extends Tables = Tables, E extends Named<Fields> 
   readonly work: Pick<ModuleContext["work"], "left" | "charge">;
 }
 
-export interface OperationContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>, V extends Fields = Fields, Reply = never>
-  extends HookContext<T, E, V> {
+export interface OperationContext<
+  T extends Tables = Tables,
+  E extends Named<Fields> = Named<Fields>,
+  V extends Fields = Fields,
+  Reply = never,
+> extends HookContext<T, E, V> {
   /** The account that signed the transaction and pays its fee. */
   readonly sender: AccountId;
   /** Gives the caller the result that `replies` declares for this operation. Call it once, before you return "ok". */
@@ -90,7 +94,10 @@ export interface ApplicationHandlers<
 > extends DatabaseHandlers {
   /** One handler for each operation. Any result but "ok", and any throw, rolls the operation back. */
   readonly execute: {
-    readonly [K in keyof O]: (input: Values<O[K]>, context: OperationContext<T, E, V, K extends keyof R ? InferShape<R[K]> : never>) => "ok" | (keyof Errors & string) | BankCodeName;
+    readonly [K in keyof O]: (
+      input: Values<O[K]>,
+      context: OperationContext<T, E, V, K extends keyof R ? InferShape<R[K]> : never>,
+    ) => "ok" | (keyof Errors & string) | BankCodeName;
   };
   /** One handler for each query. It returns undefined for "not found". */
   readonly respond?: {
@@ -190,7 +197,9 @@ export function defineApplication<
 >(
   definition: ApplicationDeclaration<Name, T, O, E, Errors, Q, P, V, R> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q, P, V, R>>,
 ): DefinedApplication<
-  ApiOf<{ id: number; name: Name; version: number; parameters: V; tables: T; operations: O; events: E; errors: Errors; queries: Q }> & { readonly replies?: R }
+  ApiOf<{ id: number; name: Name; version: number; parameters: V; tables: T; operations: O; events: E; errors: Errors; queries: Q }> & {
+    readonly replies?: R;
+  }
 > {
   if (!isRecord(definition as unknown)) throw new DeclarationError(definition, findMistakes(definition));
   const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...rest } = definition;
@@ -264,6 +273,8 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
         ),
       ),
       queries: mapValues(respond, (handler) => contained((input: Values) => handler(input, context()))),
+      // PQ2: a node runs queries on the pages of a certified state too.
+      ...(handlers.database && { reader: handlers }),
       invariants: mapValues(invariants, (holds) => () => holds(context())),
       funds: { liabilities: () => liabilities && [...liabilities(context())] },
       ...((activate ?? handlers.database) && { activate: contained(migrate) }),

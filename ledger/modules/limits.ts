@@ -1,11 +1,12 @@
 /** Bounds on what declared modules do. They decide result codes, so validators must agree on them. */
 
+import { QUERY_WORK_MAX } from "../../types/modules/limits.ts";
 import type { WorkBounds } from "./interface.ts";
 
 /** MK7: the bounds of a module that declares none of its own. */
 export const WORK_DEFAULTS: WorkBounds = {
   operation: 1_024,
-  query: 65_536,
+  query: QUERY_WORK_MAX,
   activate: 2 ** 24,
   beginBlock: 65_536,
   endBlock: 65_536,

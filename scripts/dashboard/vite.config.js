@@ -228,8 +228,11 @@ const withoutUnusedMethods = {
       return code
         .replace(/^ {2}(for \(const name of \["sealed"|if \(join !== false).*\n.*\n/gm, "")
         .replace("resume, hasSent,", "resume,")
+        .replace("createReplies(session, shares.resume)", "{ resume: shares.resume, use() {} }")
+        .replace("!rest.parts.some(declaresReply)", "true")
         .replace("createShares(single)", "{ resume: single.resume, resultOf: (given, follow) => follow(given) }")
         .replace(/createJoinedCalls\(\{.*\}\)/, "single.send");
+    if (id.endsWith("/client/modules/reads.ts")) return code.replace("if (!prove)", "if (true)");
     // A person's calls come after pauses, so only orders use what is remembered (CL65).
     if (id.endsWith("/client/sender.ts"))
       return code

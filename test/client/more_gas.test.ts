@@ -61,6 +61,26 @@ t.test("GW12: operations are sent again only if it is proven that none of them r
   }
 });
 
+t.test("GW12: a call on a database is repeated with a margin, also if the estimate says that it fits", async (t) => {
+  const failed = executed([EXCEEDED]);
+  const estimateOf = (gasNeeded, isComplete = true) => ({ ok: true, value: { gas: 10, gasNeeded, isComplete } });
+  const cases = [
+    ["another call has split the page", estimateOf(10), [failed, executed([OK, OK])], {}, [true, [undefined, 128]]],
+    ["no node gives an estimate", { ok: false, failure: { type: "aborted" } }, [failed, executed([OK, OK])], {}, [true, [undefined, 128]]],
+    ["the estimate is too low, twice", estimateOf(40), [failed, failed, failed], {}, [false, [undefined, 168, 552]]],
+    ["an endless statement", estimateOf(40, false), [failed], {}, [false, [undefined]]],
+    ["the failure is not proven", estimateOf(10), [executed([EXCEEDED], "inclusion")], {}, [false, [undefined]]],
+    ["no database", estimateOf(10), [failed], { usesDatabase: false }, [false, [undefined]]],
+  ];
+  for (const [what, estimate, results, more, wanted] of cases) {
+    const sent = [];
+    const nodes = { ask: (question) => question({ rpc: { call: async () => estimate }, chain: { chainId: ID } }) };
+    const send = async (slots) => results[sent.push(slots[1]?.index) - 1];
+    const sending = { session: { options: {}, signer: { id: ID }, nodes }, slots: payments(1), options: {}, send, wasSealed: () => false };
+    t.same([(await sendWithGas({ ...sending, usesDatabase: true, ...more })).ok, sent], wanted, what);
+  }
+});
+
 t.test("GW12: a node that only claims the failure is not shown the operations, which may still be sealed", async (t) => {
   const asked = [];
   const nodes = { ask: (question) => question({ rpc: rpcOf(asked), chain: { chainId: ID } }) };

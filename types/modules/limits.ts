@@ -16,6 +16,8 @@ export const EVENTS_MAX = 256;
 /** log2 of the limit of a module's list of events in one block. */
 export const EVENTS_DEPTH = 32;
 export const QUERIES_MAX = 256;
+/** MK7: the work of a query, unless its module says otherwise. */
+export const QUERY_WORK_MAX = 65_536;
 /** A result is one byte, and the codes below this one are the kernel's. */
 export const ERROR_CODE_FIRST = 128;
 export const ERRORS_MAX = 256 - ERROR_CODE_FIRST;

@@ -5,8 +5,10 @@ import { Height } from "../../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../../types/modules/declaration.ts";
 import { findPrefixError } from "../../../types/modules/key_prefix.ts";
 import { findOutputError } from "../../../types/modules/output.ts";
+import type { PageHandlers } from "../../../types/modules/page_query.ts";
 import { ownEventsOf, replyEventOf } from "../../../types/modules/replies.ts";
 import { eventsRouteOf, FILTER_PREFIX, KEY_PREFIX, queryRouteOf, tableRoutesOf, takesFast } from "../../../types/rpc/module_routes.ts";
+import { PROVEN_PAGES_MAX, queryProofRouteOf, queryTakesFast } from "../../../types/rpc/query_proof_route.ts";
 import { keyOfEvents } from "../../history/module_events.ts";
 import { badRequest, busy, failureResponse, moduleInactive, notFound } from "../http/errors.ts";
 import { type MountedRoutes, type ServedRoute, serve } from "../http/serve.ts";
@@ -15,6 +17,7 @@ import { serveDeposits } from "./deposits.ts";
 import { encodeRoute } from "./encode.ts";
 import { serveGas } from "./gas.ts";
 import { NOT_CERTIFIED } from "./not_certified.ts";
+import { proveQuery } from "./page_prover.ts";
 import { upgradeRoutes } from "./upgrades.ts";
 
 /** One version of a module. Its handlers run only while it is the active one. */
@@ -40,6 +43,7 @@ const derivedRoutes = (served: Served): ServedRoute[] => [
   ...Object.values(served.api.tables).flatMap((table) => tableRoutes(served, table)),
   ...Object.values(served.api.queries).map((query) => queryRoute(served, query, undefined)),
   ...Object.values(served.api.operations).map((operation) => encodeRoute(served.api, operation)),
+  ...Object.values(served.api.database === undefined ? {} : served.api.queries).map((query) => queryProofRoute(served, query)),
   ...[undefined, ...ownEventsOf(served.api)].map((event) => eventsRoute(served, event)),
   ...(replyEventOf(served.api) === undefined ? [] : [served.replies.routeOf(served.api)]),
 ];
@@ -90,22 +94,54 @@ function tableRoutes({ api, ledger, certified, active }: Served, table: TableApi
   ];
 }
 
-function queryRoute({ api, ledger, active, queryTime, onQueryFailure }: Served, query: QueryApi, ownPath: string | undefined): ServedRoute {
-  const name = `${api.name}.${query.name}`;
-  return serve(queryRouteOf(api, query, ownPath), (input) => {
-    const startMs = performance.now();
-    const retryAfterMs = queryTime.waitMs(startMs);
-    if (retryAfterMs > 0)
-      return failureResponse({ ...busy("queries of modules have used up their share of this node's time"), retryAfterMs });
-    const result = active().query(query.name, input);
-    const message = result.ok ? findOutputError(query, result.output) : result.message;
-    const endMs = performance.now();
-    queryTime.spend(endMs - startMs, endMs);
-    if (message === undefined) return { height: ledger.height, output: (result.ok && result.output) || null };
-    onQueryFailure({ query: name, message });
-    const advice = "report it to the module's author; the node's log has the reason";
-    return failureResponse({ status: 422, code: "queryFailed", message: `the query ${name} failed`, canRetry: false, advice });
+function queryRoute(served: Served, query: QueryApi, ownPath: string | undefined): ServedRoute {
+  const { api, ledger, active } = served;
+  return serve(queryRouteOf(api, query, ownPath), (input) =>
+    inQueryTime(served, query, () => {
+      const result = active().query(query.name, input);
+      if (!result.ok) return result.message;
+      return findOutputError(query, result.output) ?? { height: ledger.height, output: result.output || null };
+    }),
+  );
+}
+
+function queryProofRoute(served: Served, query: QueryApi): ServedRoute {
+  const { api, ledger, certified } = served;
+  return serve(queryProofRouteOf(api, query), (given) => {
+    const state = certified(queryTakesFast(query) ? given : {});
+    const module = state?.frozen.modules?.moduleOf(api.id);
+    if (state === undefined || module?.api.version !== api.version) return failureResponse(NOT_CERTIFIED);
+    const input = Object.fromEntries(Object.keys(query.input).map((name) => [name, (given as Values)[name]]));
+    return inQueryTime(served, query, () => {
+      const result = proveQuery(module, ledger.service(api.name) as PageHandlers, { name: query.name, input });
+      if (result.ok)
+        return findOutputError(query, result.output) ?? { ...result.proof, header: state.header, certificate: state.certificate };
+      if (result.reason === "threw") return String(Object(result.error).stack ?? result.error);
+      const why = result.reason === "unprovable" ? `uses ${result.member}` : `reads more than ${PROVEN_PAGES_MAX} pages`;
+      const advice = "ask it without a proof, or let it read only a part of the database";
+      return failureResponse({ status: 422, code: "unprovable", message: `the query ${why}`, canRetry: false, advice });
+    });
   });
+}
+
+/** NM6. `run` returns the response, or else a message for the log. */
+function inQueryTime<Result extends object>(
+  { api, queryTime, onQueryFailure }: Served,
+  query: QueryApi,
+  run: () => Result | string,
+): Result | Response {
+  const startMs = performance.now();
+  const retryAfterMs = queryTime.waitMs(startMs);
+  if (retryAfterMs > 0)
+    return failureResponse({ ...busy("queries of modules have used up their share of this node's time"), retryAfterMs });
+  const result = run();
+  const endMs = performance.now();
+  queryTime.spend(endMs - startMs, endMs);
+  if (typeof result !== "string") return result;
+  const name = `${api.name}.${query.name}`;
+  onQueryFailure({ query: name, message: result });
+  const advice = "report it to the module's author; the node's log has the reason";
+  return failureResponse({ status: 422, code: "queryFailed", message: `the query ${name} failed`, canRetry: false, advice });
 }
 
 function eventsRoute({ api, events: history }: Served, event: Layout | undefined): ServedRoute {
