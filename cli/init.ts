@@ -21,10 +21,12 @@ import { PACKAGE_ROOT } from "../command/module_file.ts";
 import { printResult } from "../command/result.ts";
 import { readBytesSync, readTextFileSync } from "../node/config/text_file.ts";
 import { isRecord } from "../types/modules/declaration_check.ts";
-import { APPLICATION, BOTS, BUILDER, type Project, REPLICA, ROLLUP } from "./init_projects.ts";
+import { APPLICATION, BOTS, BUILDER, type Project, REPLICA, ROLLUP, SQL } from "./init_projects.ts";
 
 type Json = Readonly<Record<string, unknown>>;
-type InitChoice = { readonly json?: boolean } & Partial<Readonly<Record<"bots" | "rollup" | "venue" | "builder" | "replica", true>>>;
+type InitChoice = { readonly json?: boolean } & Partial<
+  Readonly<Record<"bots" | "rollup" | "venue" | "builder" | "replica" | "sql", true>>
+>;
 
 const CHAIN_NAME_LENGTH_MAX = 64;
 
@@ -56,10 +58,13 @@ export function addInit(program: Command, venueProject: (name: string) => Promis
     .addOption(
       new Option("--replica", "write a replicated SQLite key-value store instead").conflicts(["bots", "rollup", "venue", "builder"]),
     )
-    .action(async (directory: string | undefined, { json, bots, rollup, venue, builder, replica }: InitChoice) => {
+    .addOption(
+      new Option("--sql", "write a registry in SQL for a consortium instead").conflicts(["bots", "rollup", "venue", "builder", "replica"]),
+    )
+    .action(async (directory: string | undefined, { json, bots, rollup, venue, builder, replica, sql }: InitChoice) => {
       const path = directory ?? ".";
       const ofVenue = venue && (await venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
-      const chosen = ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? (builder && BUILDER) ?? (replica && REPLICA);
+      const chosen = ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? (builder && BUILDER) ?? (replica && REPLICA) ?? (sql && SQL);
       const result = initProject(path, chosen ?? APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
       printResult(result, { json, text: [text, ofVenue?.advice ?? []].flat().join("\n\n"), pipe: "text" });
@@ -147,7 +152,7 @@ function exampleText(name: string): string {
     .replace(/"(?:\.\.\/)+scripts\/entries\/(\w+)\.ts"/g, '"sealstone/$1"')
     .replace(/"(\.\.\/)+client\/index\.ts"/g, '"sealstone"')
     .replaceAll("./names_scenario.yaml", "./scenario.yaml")
-    .replaceAll('"./kv_', '"./');
+    .replace(/"\.\/(kv|permits)_/g, '"./');
 }
 
 function readManifest(file: string, project: Project): Json {
@@ -172,7 +177,7 @@ function completeManifest(manifest: Json, project: Project): Json {
     ...manifest,
     ...(hasCode(project) && { type: "module" }),
     scripts: { ...project.scripts, ...Object(manifest.scripts) },
-    dependencies: { ...Object(manifest.dependencies), ...missing({ sealstone: `file:${PACKAGE_ROOT}` }) },
+    dependencies: { ...Object(manifest.dependencies), ...missing({ sealstone: `file:${PACKAGE_ROOT}`, ...project.dependencies }) },
     ...(hasCode(project) && { devDependencies: { ...Object(manifest.devDependencies), ...missing(tools) } }),
   };
 }

@@ -1,5 +1,7 @@
 /** The projects that `sealstone init` can write. */
 
+import { ENGINE_PACKAGE, ENGINE_VERSION } from "../sqlite/build.ts";
+
 export interface Project {
   /** By their names in the project: the paths of the examples that are copied. The gate runs them. */
   readonly examples: Readonly<Record<string, string>>;
@@ -7,6 +9,8 @@ export interface Project {
   readonly texts?: Readonly<Record<string, string>>;
   /** Lines of .gitignore beside node_modules. */
   readonly ignored?: readonly string[];
+  /** Packages beside this one, with their versions. */
+  readonly dependencies?: Readonly<Record<string, string>>;
   readonly scripts: Readonly<Record<string, string>>;
   /** The scripts that the user is told to run first. */
   readonly first: readonly string[];
@@ -160,5 +164,46 @@ first start. The API has no authentication, and listens on loopback.
 
 Validators order the writes, and do not check the state. The guide is
 \`node_modules/sealstone/docs/build/cluster-alone.md\`.
+`,
+};
+
+export const SQL: Project = {
+  examples: {
+    "permits.ts": "examples/permits.ts",
+    "api.ts": "examples/permits_api.ts",
+    "start.ts": "examples/permits_start.ts",
+    "next.ts": "examples/permits_next.ts",
+    "chaos.ts": "examples/permits_chaos.ts",
+    "scenario.yaml": "examples/permits_scenario.yaml",
+  },
+  ignored: ["network/"],
+  dependencies: { [ENGINE_PACKAGE]: ENGINE_VERSION },
+  scripts: { check: "tsc", start: "node start.ts", test: "node --test chaos.ts" },
+  first: ["start"],
+  readme: `# A registry of permits on Sealstone
+
+Four organisations keep one SQL database, which none of them can falsify. It needs Node 24.15 or later, or Deno.
+
+| File | What it is |
+|---|---|
+| \`permits.ts\` | the schema, the operations and the queries, which every validator runs |
+| \`api.ts\`, \`start.ts\` | one organisation's HTTP API, and its process |
+| \`next.ts\` | a second version, which changes the schema |
+| \`chaos.ts\`, \`scenario.yaml\` | the test |
+
+| Command | What it does |
+|---|---|
+| \`npm start\` | runs four members, with their APIs on the ports 7000 to 7003. With Deno: \`deno run -A start.ts\` |
+| \`curl -X PUT localhost:7000/permits/ada/boat\` | issues a permit, and returns its number. \`DELETE\` revokes it |
+| \`curl localhost:7001/permits/ada?after=TITLE\` | lists 50 of an owner's permits, linearizably |
+| \`curl -T plan.pdf localhost:7000/permits/ada/boat/plan.pdf\` | attaches a document of up to 40,000 bytes. \`GET\` returns it |
+| \`curl -X PUT localhost:7000/roles/ACCOUNT/clerk\` | gives one of the organisation's writers a role: \`clerk\`, \`supervisor\` or \`none\` |
+| \`npm test\` | checks that the registry is linearizable under the faults of \`scenario.yaml\` |
+| \`npm run check\` | checks the types |
+
+Keys and data are in \`network/\`. \`API_PORT\` moves the APIs, and \`NODE_PORT\` moves the validators' ports before the first
+start. \`APPLICATION\` names another file than \`permits.ts\`. The API has no authentication, and listens on loopback.
+
+The guide is \`node_modules/sealstone/docs/build/sql.md\`.
 `,
 };

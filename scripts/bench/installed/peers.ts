@@ -1,4 +1,4 @@
-/** SP31: the part `peers`, which measures the store of `init --replica` and then each other system that is on PATH. It builds none. */
+/** SP31: the part `peers`, which measures the projects of `init --replica` and `init --sql`, and then each other system that is on PATH. It builds none. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { messageOf, systemCodeOf } from "../../../command/failure.ts";
@@ -7,23 +7,45 @@ import type { Checkout } from "../checkout.ts";
 import { type Figure, figure, numberOf, type Section } from "../report.ts";
 import { runWindow, warmUpUnder } from "./load.ts";
 import { PEERS, type Peer } from "./peer_stores.ts";
-import { measureIdle, readsOf, SETTLE_MS, type Store, type StoreClient, startReplicas, writesOf } from "./store.ts";
+import {
+  initStore,
+  measureIdle,
+  REGISTRY,
+  REPLICAS,
+  readsOf,
+  SETTLE_MS,
+  type Store,
+  type StoreClient,
+  startStore,
+  writesOf,
+} from "./store.ts";
 import { type Context, openFolder, openWorkspace } from "./workspace.ts";
 
-const OWN_ABOUT = "four nodes tolerate one that lies; writes are signed and synced, and reads linearizable; the defaults of init --replica";
+const OWN_ABOUT = "four nodes tolerate one that lies; writes are signed and synced, and reads linearizable; the defaults of init";
+const OWN = [
+  { name: "Sealstone", whose: "Sealstone's is", project: REPLICAS },
+  { name: "Sealstone with SQL", whose: "with SQL", project: REGISTRY },
+];
 /** The best rate is the highest with this many writes under way. */
 const UNDER_WAY = [64, 512, 2_048];
 
 export async function measurePeers(installed: Checkout, context: Context): Promise<Section[]> {
-  const sections = await sectionsOf({ name: "Sealstone", about: OWN_ABOUT }, context, async (stack) => {
-    const workspace = stack.use(await openWorkspace(installed, context));
-    await workspace.sealstone("init kv --replica");
-    return startReplicas(stack, workspace, context);
-  });
-  const ours = sections[0]?.figures ?? [];
+  const sections: Section[] = [];
+  for (const { name, project } of OWN) {
+    const own = await sectionsOf({ name, about: `${OWN_ABOUT} ${project.flag}` }, context, async (stack) => {
+      const workspace = stack.use(await openWorkspace(installed, context));
+      await initStore(workspace, project);
+      return startStore(stack, workspace, { ...context, project });
+    });
+    sections.push(...own);
+  }
+  const ours = sections.map(({ figures }) => figures);
   function beside(theirs: Figure): Figure {
-    const value = ours.find(({ name }) => name === theirs.name)?.value;
-    return value && theirs.value ? { ...theirs, target: `Sealstone's is ${numberOf(value / theirs.value)} × that` } : theirs;
+    const ratios = OWN.flatMap(({ whose }, at) => {
+      const value = ours[at]?.find(({ name }) => name === theirs.name)?.value;
+      return value && theirs.value ? `${whose} ${numberOf(value / theirs.value)} × that` : [];
+    });
+    return ratios.length === 0 ? theirs : { ...theirs, target: ratios.join(", ") };
   }
   for (const peer of PEERS)
     for (const section of await measurePeer(peer, context)) sections.push({ ...section, figures: section.figures.map(beside) });
@@ -64,9 +86,10 @@ async function sectionsOf(
     ];
     for (const client of store.clients) {
       // The other systems are compiled ahead of time, so they only have to warm up this process's client.
-      const warmUpMsMax = name === "Sealstone" ? context.warmUpMsMax : Math.min(context.warmUpMsMax, 1_000 * context.seconds);
+      const isOwn = OWN.some((own) => own.name === name);
+      const warmUpMsMax = isOwn ? context.warmUpMsMax : Math.min(context.warmUpMsMax, 1_000 * context.seconds);
       const warmUp = await warmUpUnder(writesOf(client, 64), { ...context, warmUpMsMax });
-      if (name === "Sealstone") context.say(`  ${describeWarmUp(warmUp)}`);
+      if (isOwn) context.say(`  ${describeWarmUp(warmUp)}`);
       const figures = [...(await measureCalls(client, context)), ...resting];
       sections.push({ name: `${name}, ${client.name}`, about, figures, failure: undefined });
     }

@@ -12,7 +12,7 @@ import { type ComparedRow, compareRow, describeRows, type Row } from "../compari
 import { inDirectory } from "../harness.ts";
 import { compareWarm } from "../warm_pairs.ts";
 import { type Load, msOf, runWindow, succeeded, type Window, warmUpUnder } from "./load.ts";
-import { type Idle, measureIdle, readsOf, SETTLE_MS, type Store, startReplicas, writesOf } from "./store.ts";
+import { type Idle, initStore, measureIdle, REGISTRY, REPLICAS, readsOf, SETTLE_MS, type Store, startStore, writesOf } from "./store.ts";
 import { type Context, clientsOf, initApplication, openWorkspace, processorMsOf, type Workspace } from "./workspace.ts";
 
 type Both<Value> = Readonly<Record<"ours" | "theirs", Value>>;
@@ -25,6 +25,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   "installed-testnet": compareTestnets,
   "installed-application": compareApplications,
   "installed-store": compareStores,
+  "installed-sql": compareRegistry,
   "git-install": compareGitInstalls,
 };
 export const INSTALLED = "installed";
@@ -135,15 +136,18 @@ async function* compareApplications(workspaces: Both<Workspace>, plan: Plan): As
 }
 
 async function* compareStores(workspaces: Both<Workspace>, plan: Plan): AsyncGenerator<ComparedRow> {
-  await forBoth(workspaces, ({ sealstone }) => sealstone("init kv --replica"));
+  await forBoth(workspaces, (workspace) => initStore(workspace, REPLICAS));
   const figures = [{ name: "until the first write, ms", read: ({ firstWriteMs }: Store) => firstWriteMs }];
   const starts = { name: "store-start", about: "node start.ts of init --replica, on a new network", figures };
   yield await compareRuns(starts, workspaces, plan, async (workspace) => {
     await using stack = new AsyncDisposableStack();
-    return await startReplicas(stack, workspace, plan);
+    return await startStore(stack, workspace, { ...plan, project: REPLICAS });
   });
   await using stack = new AsyncDisposableStack();
-  const stores = await forBoth(workspaces, async (each) => ({ name: each.name, ...(await startReplicas(stack, each, plan)) }));
+  const stores = await forBoth(workspaces, async (each) => ({
+    name: each.name,
+    ...(await startStore(stack, each, { ...plan, project: REPLICAS })),
+  }));
   await pause(SETTLE_MS, undefined, { signal: plan.signal });
   const idle: Omit<Row<Idle>, "args"> = {
     name: "store-idle",
@@ -159,6 +163,20 @@ async function* compareStores(workspaces: Both<Workspace>, plan: Plan): AsyncGen
   yield await compareLoads(writes, stores, plan, ({ clients }) => writesOf(clients[0], UNDER_WAY));
   yield await compareLoads({ ...writes, name: "store-write-alone" }, stores, plan, ({ clients }) => writesOf(clients[0], 1));
   yield await compareLoads({ name: "store-read-alone", about: "linearizable GET" }, stores, plan, ({ clients }) => readsOf(clients[0]));
+}
+
+/** This checkout's registry in SQL beside the other's store on `replicate`, which also a release without SQL has. */
+async function* compareRegistry(workspaces: Both<Workspace>, plan: Plan): AsyncGenerator<ComparedRow> {
+  await using stack = new AsyncDisposableStack();
+  const stores = await forBoth(workspaces, async (workspace) => {
+    const project = workspace === workspaces.ours ? REGISTRY : REPLICAS;
+    await initStore(workspace, project);
+    return { name: workspace.name, ...(await startStore(stack, workspace, { ...plan, project })) };
+  });
+  await pause(SETTLE_MS, undefined, { signal: plan.signal });
+  const writes = { name: "sql-writes", about: "PUT of 100 bytes, init --sql to init --replica" };
+  yield await compareLoads(writes, stores, plan, ({ clients }) => writesOf(clients[0], UNDER_WAY));
+  yield await compareLoads({ ...writes, name: "sql-write-alone" }, stores, plan, ({ clients }) => writesOf(clients[0], 1));
 }
 
 /** A lone call follows a row that has warmed up its cluster, so it only discards one window. */

@@ -1,4 +1,4 @@
-/** What the benchmarks do with any replicated key-value store, and the store of `sealstone init --replica` as one of them. */
+/** What the benchmarks do with any replicated key-value store, and the projects of `init --replica` and `init --sql` as two of them. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -110,25 +110,56 @@ export async function whenReady<Result>(servers: readonly Server[], signal: Abor
   }
 }
 
-/** Runs `node start.ts` without a network, in the project that `init kv --replica` has written. */
-export async function startReplicas(stack: AsyncDisposableStack, workspace: Workspace, { signal }: Context): Promise<Store> {
-  const path = join(workspace.path, "kv");
-  // The packages are one folder up, so this node_modules holds only the code that an earlier start has compiled.
-  for (const made of ["network", "node_modules"]) rmSync(join(path, made), { recursive: true, force: true });
-  const env = { ...workspace.env, API_PORT: `${await choosePortRange()}`, NODE_PORT: `${await choosePortRange()}` };
-  const url = `http://127.0.0.1:${env.API_PORT}`;
-  const client: StoreClient = {
+/** A project of `sealstone init` whose `start.ts` runs four nodes. */
+export interface StoreProject {
+  readonly folder: string;
+  readonly flag: string;
+  clientOf(url: string): StoreClient;
+}
+
+export const REPLICAS: StoreProject = {
+  folder: "kv",
+  flag: "--replica",
+  clientOf: (url) => ({
     name: "HTTP",
     write: (key, value) => callJson("PUT", `${url}/${key}`, { value }),
     read: async (key) => (await callJson<{ value: string | null }>("GET", `${url}/${key}`)).value,
-  };
+  }),
+};
+
+/** A key is an owner, and its value the title of a permit. So a write also checks a role, keeps an index and returns a reply. */
+export const REGISTRY: StoreProject = {
+  folder: "registry",
+  flag: "--sql",
+  clientOf: (url) => ({
+    name: "HTTP",
+    write: (key, value) => callJson("PUT", `${url}/permits/${key}/${value}`),
+    read: async (key) => (await callJson<{ permits: { title: string }[] }>("GET", `${url}/permits/${key}`)).permits[0]?.title ?? null,
+  }),
+};
+
+export const initStore = ({ sealstone }: Workspace, { folder, flag }: StoreProject) => sealstone(`init ${folder} ${flag}`);
+
+/** Runs `node start.ts` without a network, in the project that `initStore` has written. */
+export async function startStore(
+  stack: AsyncDisposableStack,
+  workspace: Workspace,
+  { signal, project }: Context & { readonly project: StoreProject },
+): Promise<Store> {
+  const path = join(workspace.path, project.folder);
+  // The packages are one folder up, so this node_modules holds only the code that an earlier start has compiled.
+  for (const made of ["network", "node_modules"]) rmSync(join(path, made), { recursive: true, force: true });
+  const env = { ...workspace.env, API_PORT: `${await choosePortRange()}`, NODE_PORT: `${await choosePortRange()}` };
+  const client = project.clientOf(`http://127.0.0.1:${env.API_PORT}`);
   const startMs = performance.now();
   const server = startServer(stack, { path, env }, ["node", "start.ts"]);
-  await whenReady([server], signal, () => client.write(FIRST_KEY, VALUE));
+  // A write without a response may have happened, and the registry refuses a second one.
+  const isWritten = async (error: unknown) => ((await client.read?.(FIRST_KEY)) === VALUE ? undefined : Promise.reject(error));
+  await whenReady([server], signal, () => client.write(FIRST_KEY, VALUE).catch(isWritten));
   const firstWriteMs = performance.now() - startMs;
   const nodePids = await whenReady([server], signal, async () => {
-    const pids = server.output.flatMap((line) => /process (\d+) serves/.exec(line)?.[1] ?? []).map(Number);
-    if (pids.length < 4) throw new Error(`only ${pids.length} replicas serve`);
+    const pids = server.output.flatMap((line) => /process (\d+) .*serves/.exec(line)?.[1] ?? []).map(Number);
+    if (pids.length < 4) throw new Error(`only ${pids.length} nodes serve`);
     return pids;
   });
   return { firstWriteMs, nodePids, allPids: [server.pid, ...nodePids], clients: [client] };
