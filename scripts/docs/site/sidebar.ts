@@ -43,7 +43,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Build on it",
     pages: [
-      ...inFolder("build", "cluster-alone applications workloads embedded-node modules"),
+      ...inFolder("build", "cluster-alone applications sql workloads embedded-node modules"),
       ...inFolder("build", "client transfers events verify http other-languages gateway"),
       ...inFolder("build", "bundles writing-builders"),
     ],
