@@ -1,7 +1,7 @@
 /** What an account holds is believed when a certified header leads to its record. Real BLS; the ledger makes the proofs, and its own verifier is the
  *  second opinion on every changed one. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { type AccountProofFlaw, verifyAccount } from "../../client/account_proof.ts";
 import { accountStatusOf, type CertifiedAccount } from "../../client/answers.ts";

@@ -1,6 +1,6 @@
 /** Nonces handed out: no two payments of one account take the same, and none is lost for good. Each test has an account of its own. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import {
   createNonceSpan,

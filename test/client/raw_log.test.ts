@@ -1,6 +1,6 @@
 /** The client of raw bytes against nodes that lie, lose, repeat and delay. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createRawLog } from "../../client/raw_log/index.ts";
 import { decodePack, finishPack, isAlive, PACK_LIFE_MS, PackDrafter } from "../../client/raw_log/pack.ts";

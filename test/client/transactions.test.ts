@@ -1,7 +1,7 @@
 /** What the client signs and seals is what validators take: parsed by the ledger, with a signature and a seal that hold, and opened by
  *  threshold shares to the very operations. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { accountFromSeed, generateSeed } from "../../client/keys.ts";
 import { signerOf } from "../../client/modules/session.ts";

@@ -2,7 +2,7 @@
  *  noble takes some 10 ms for each pairing check, so the properties run few times. */
 
 import { bls12_381 } from "@noble/curves/bls12-381.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { createNobleBackend } from "../../crypto/bls_noble.ts";

@@ -5,7 +5,7 @@
 import { Buffer } from "node:buffer";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { sha512 } from "@noble/hashes/sha2.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import * as noble from "../../crypto/ed25519_noble.ts";
 import { isEd25519InputStrict } from "../../crypto/ed25519_point.ts";

@@ -1,6 +1,6 @@
 /** Transactions that are signed for a group: a signature fits the very group, in its order, and nothing else. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { groupChecksOf, groupHashOf } from "../../crypto/group.ts";
 import { sha256 } from "../../crypto/hashes.ts";

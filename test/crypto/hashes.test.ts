@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { ByteVectorType, ListCompositeType } from "@chainsafe/ssz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import {
   bodyRootOf,

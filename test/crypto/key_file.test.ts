@@ -1,6 +1,6 @@
 /** Key files. The costs are the floor's, since what is tested does not depend on them. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createBlstBackend } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";

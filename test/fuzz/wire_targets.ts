@@ -1,6 +1,6 @@
 /** Fuzz targets for what peers and users send: frames, every message codec, transactions and envelopes. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { proofCodec } from "../../client/account_proof_codec.ts";
 import { sha256 } from "../../crypto/hashes.ts";
 import { parseReadinessProof } from "../../engine/replica/epochs/readiness_flow.ts";

@@ -1,6 +1,6 @@
 /** L10: presence and absence of accounts, proved against the root; nothing else can be proved. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { accountProofCodec, verifyAccountProof } from "../../ledger/proofs/account_proof.ts";

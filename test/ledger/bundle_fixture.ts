@@ -1,7 +1,7 @@
 /** What tests of bundles and simulations share: a chain with one builder, random groups that touch every kind of record, and an oracle
  *  that knows no groups. It restores another ledger from a snapshot and runs what is in question as open transactions of a block. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ExecutableBlock, GroupResult, ParsedTransaction, StateSnapshot } from "../../types/application.ts";
 import type { Builder, BuiltBlock } from "../../types/blocks/builder.ts";

@@ -1,7 +1,7 @@
 /** L21: bundles. Random blocks against an oracle without groups (`bundle_fixture.ts`): what is included, and then the whole state, which
  *  must be that of a block that never had the other groups. The independent model checks the same roots. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createNullApplication } from "../../ledger/null_application.ts";
 import type { ExecutableBlock, ExecutionResult, StateSnapshot } from "../../types/application.ts";

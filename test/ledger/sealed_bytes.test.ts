@@ -2,7 +2,7 @@
  *  are read by fixed offsets with the same acceptance as `decodeContent`. */
 
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { chainIdOf, hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";

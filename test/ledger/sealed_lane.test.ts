@@ -2,7 +2,7 @@
  *  and through its independent model; what the rules mean stands in the tests below. The ledger sees messages as they were opened,
  *  so nothing here is really sealed. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createLedgerWithLimits } from "../../ledger/ledger.ts";
 import { type AccountId, Height, TimestampMs } from "../../types/ids.ts";

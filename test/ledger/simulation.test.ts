@@ -1,7 +1,7 @@
 /** L22: simulation. What it says equals what executing the same would do, on another ledger that is restored from a snapshot; and what it
  *  leaves behind is nothing: not in the root, the snapshot, any answer, or anything that is executed later beside the model. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";

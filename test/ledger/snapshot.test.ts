@@ -1,6 +1,6 @@
 /** L12: a snapshot restores exactly its state, and nothing that differs from it in a byte is taken. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";

@@ -1,7 +1,7 @@
 /** The state tree against its oracle: @chainsafe/ssz hashes the same records as lists of ByteVector[128]. */
 
 import { ByteVectorType, ListCompositeType } from "@chainsafe/ssz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { HashBatch } from "../../ledger/tables/hash_batch.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";

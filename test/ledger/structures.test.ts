@@ -1,6 +1,6 @@
 /** The structures beside the records, which no root covers (L13), against plain arrays, Maps and BigInt. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import {
   addAmount,

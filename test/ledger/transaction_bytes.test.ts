@@ -1,6 +1,6 @@
 /** L11: parsing straight from bytes accepts exactly what the codec accepts, and reads the same fields at the documented offsets. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { OPERATION, PAYLOAD, parseTransaction, readOpen, signatureOfOpen } from "../../ledger/transactions/transaction_bytes.ts";

@@ -2,7 +2,7 @@
 
 import { Writable } from "node:stream";
 import type { Connection } from "@libp2p/interface";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { Uint8ArrayList } from "uint8arraylist";
 import { createTurnEnd } from "../../p2p/links/turn_end.ts";

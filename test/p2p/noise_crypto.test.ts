@@ -1,7 +1,7 @@
 /** libsodium under libp2p's noise, against noise's own implementation. */
 
 import { noise } from "@chainsafe/libp2p-noise";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { Uint8ArrayList } from "uint8arraylist";
 import { SODIUM_NOISE } from "../../crypto/noise_sodium.ts";

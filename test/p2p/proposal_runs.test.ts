@@ -1,6 +1,6 @@
 /** SP6: proposals as runs of batches, between a proposer and a receiver whose frames and timers the test carries. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { batchIdOf, hashEach, isHashed } from "../../crypto/hashes.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";

@@ -1,6 +1,6 @@
 /** Repetitions in gossip, in a model of a network with the shipped limits. `fast_kinds.test.ts` has them on real connections. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { resendMsFor } from "../../consensus/distance.ts";
 import { createRepetitions } from "../../p2p/gossip/repetitions.ts";

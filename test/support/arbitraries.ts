@@ -1,6 +1,6 @@
 /** fast-check arbitraries of every wire type: values that the codecs must carry, sized to keep a property test quick. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Bid, type BundleContent, bundleBytesOf, hasBundle, NO_BID, type OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";

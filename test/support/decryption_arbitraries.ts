@@ -1,6 +1,6 @@
 /** fast-check arbitraries of the messages that open sealed lanes, and of the decryption results of whole lanes. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";
 import { BLOCK_SEALED_MAX, VALIDATORS_MAX } from "../../types/limits.ts";
 import type {

@@ -1,6 +1,6 @@
 /** fast-check arbitraries of key generation messages: any bytes of the right lengths; nothing in them has to be a point. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ChainId, Epoch, ValidatorIndex } from "../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import type { KeygenBody, KeygenMessage, SignedKeygenMessage } from "../../types/sealing/keygen.ts";

@@ -1,6 +1,6 @@
 /** fast-check arbitraries of what the sealed mempool sends: envelopes, contents and inclusion lists. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AccountId, ChainId, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import {
   type EnvelopeFields,

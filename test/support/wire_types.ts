@@ -1,6 +1,6 @@
 /** Every wire type with its arbitrary, in one table, so that no test of encodings forgets one. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { evidenceCodec as bridgeEvidenceCodec } from "../../exchange/modules/bridges/wire/evidence.ts";
 import { bridgeEvidences } from "../../exchange/test/support/bridge_arbitraries.ts";
 import * as markets from "../../exchange/test/support/market_arbitraries.ts";

@@ -1,6 +1,6 @@
 /** D4: batches of transactions as bytes. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { bytesEqual } from "../../types/bytes.ts";
 import { TRANSACTION_BYTES_MAX } from "../../types/limits.ts";

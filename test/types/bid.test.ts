@@ -1,7 +1,7 @@
 /** Bids and bundles: what decoding refuses beyond form, what signature, label and hash cover, and how a bundle is padded. Round trips and
  *  changed bytes are tried with all other codecs in codec.test.ts. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t, { type Test } from "tap";
 import { bidHashOf } from "../../crypto/hashes.ts";
 import { AssertionError } from "../../types/assert.ts";

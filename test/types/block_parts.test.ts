@@ -1,7 +1,7 @@
 /** A block's encoding in parts, against its codec. */
 
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { blockCodec } from "../../types/blocks/block.ts";
 import { decodeBlockInPlace, encodeBlockParts } from "../../types/blocks/block_parts.ts";

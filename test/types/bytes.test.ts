@@ -1,6 +1,6 @@
 /** The small tools of types/: hex, comparison, joining, branded ids and assertions. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { AssertionError, assert, unreachable } from "../../types/assert.ts";
 import { asciiBytes, bytesEqual, compareBytes, concatBytes, fromHex, toHex, tryFromHex, writeHex } from "../../types/bytes.ts";

@@ -6,7 +6,7 @@ import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type ByteViews, UintNumberType } from "@chainsafe/ssz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { AssertionError } from "../../types/assert.ts";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";

@@ -1,7 +1,7 @@
 /** What decoding refuses beyond form: values that no rule could accept, lists beyond their limits, numbers beyond 2^53.
  *  Such bytes are made by encoding a value that our own types forbid, since encoding does not check. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { AssertionError } from "../../types/assert.ts";
 import { type Block, blockCodec, blockHeaderCodec, PLAIN_BLOCK, proposalCodec } from "../../types/blocks/block.ts";

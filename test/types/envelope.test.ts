@@ -1,7 +1,7 @@
 /** Envelopes: their fixed layout, what the label and the signature cover, fee classes, and messages in their padding. That the codecs
  *  are canonical is tested with all others in codec.test.ts. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { sha256 } from "../../crypto/hashes.ts";
 import { AssertionError } from "../../types/assert.ts";

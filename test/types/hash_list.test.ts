@@ -1,6 +1,6 @@
 /** Lists of hashes, against the language's own collections. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { hexWordAt } from "../../types/bytes.ts";
 import { columnOf, HashColumn } from "../../types/collections/hash_column.ts";

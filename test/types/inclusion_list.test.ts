@@ -1,7 +1,7 @@
 /** Inclusion lists: what their signature covers, and the one compact form in which several of them travel. Round trips and changed bytes are
  *  tried with all other codecs in codec.test.ts; here are the forms that are well encoded and still none. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { listsRootOf } from "../../crypto/hashes.ts";
 import { AssertionError } from "../../types/assert.ts";

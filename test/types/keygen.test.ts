@@ -1,6 +1,6 @@
 /** Key generation messages: what decodes, and what the signature binds. The general promises of codecs are tested in codec.test.ts. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { bytesEqual, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import { type ChainId, Epoch, ValidatorIndex, type ValidatorSetHash, ZERO_HASH } from "../../types/ids.ts";

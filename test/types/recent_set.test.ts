@@ -1,6 +1,6 @@
 /** The bounded memory of recent values. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createRecentSet } from "../../types/collections/recent_set.ts";
 import { holds } from "../support/property.ts";

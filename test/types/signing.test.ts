@@ -1,6 +1,6 @@
 /** R13 and domain separation: changing any one thing that a signature is about changes the signed bytes. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { bytesEqual, concatBytes, toHex } from "../../types/bytes.ts";
 import { type BlockHash, type ChainId, Epoch, Height, type ValidatorSetHash, View } from "../../types/ids.ts";

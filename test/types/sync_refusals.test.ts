@@ -1,6 +1,6 @@
 /** What decoding requests and their responses refuses beyond form: what was never to be asked, and answers that lack their proof. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { type Block, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { concatBytes } from "../../types/bytes.ts";

@@ -1,6 +1,6 @@
 /** Y3: lists of transactions that are read by hand against the SSZ library, and the memory that they share. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { toHex } from "../../types/bytes.ts";
 import { type Decoded, defineCodec, ssz } from "../../types/codec.ts";

@@ -1,6 +1,6 @@
 /** Quorum arithmetic against exact integers, and signer bitfields against plain sets. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { AssertionError } from "../../types/assert.ts";
 import { Epoch, ValidatorIndex } from "../../types/ids.ts";

@@ -1,6 +1,6 @@
 /** Arbitrary evidence of bridges. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { blockHeaders, certificatesOf, hashes, integersFrom, record, validatorSets } from "../../../test/support/arbitraries.ts";
 import type { ChainId } from "../../../types/ids.ts";
 

@@ -1,6 +1,6 @@
 /** fast-check arbitraries of the proofs about markets. Nothing in them is proven: these are forms only. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytesOf, record } from "../../../test/support/arbitraries.ts";
 import { Height } from "../../../types/ids.ts";
 import { CONTAINER_DEPTH, EVENTS_DEPTH, HISTORY_DEPTH, MARKET_EVENT_BYTES, RECEIPTS_DEPTH } from "../../../types/markets/root_limits.ts";

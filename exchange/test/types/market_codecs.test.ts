@@ -1,7 +1,7 @@
 /** Operations on markets and events of markets: what is written is read back, and bytes that mean nothing are refused. */
 
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { hashes, integersFrom, record } from "../../../test/support/arbitraries.ts";
 import { holds } from "../../../test/support/property.ts";

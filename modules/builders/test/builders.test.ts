@@ -1,6 +1,6 @@
 /** L17 to L20: builders and built blocks, beside the model: what is paid and to whom, who may build when, and random blocks. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createLedgerWithLimits } from "../../../ledger/ledger.ts";
 import { createNullApplication } from "../../../ledger/null_application.ts";

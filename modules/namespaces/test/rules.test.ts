@@ -1,7 +1,7 @@
 /** The rules of namespaces on the real ledger, and the kernel's trailing fields, which they are the first to use. */
 
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { slotsOf } from "../../../chaos/modules/slots.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";

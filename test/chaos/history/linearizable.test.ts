@@ -1,6 +1,6 @@
 /** `linearizable`, against a search through all orders and on listed histories, and the picture of its result. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { checkHistory } from "../../../chaos/history/checker.ts";
 import { linearizable } from "../../../chaos/history/linearizable.ts";

@@ -1,7 +1,7 @@
 /** What seeds become: valid by the schema, with an honest quorum that lasts, and over some thousand seeds everything that a scenario can hold. */
 
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { describeScenario } from "../../../chaos/scenario/describe.ts";
 import { expandSeed } from "../../../chaos/scenario/expand.ts";

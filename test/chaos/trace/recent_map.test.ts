@@ -1,6 +1,6 @@
 /** What observers remember, against a map that keeps its entries in order of use. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { RecentMap } from "../../../chaos/trace/recent_map.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";

@@ -1,7 +1,7 @@
 /** The clients' and the auditor's own encoding of transactions against the codec that defines it, both ways, on random and on broken
  *  bytes. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { encodeTransaction, messageOf, readTransaction } from "../../../chaos/workload/transaction_bytes.ts";
 import { bytesEqual } from "../../../types/bytes.ts";

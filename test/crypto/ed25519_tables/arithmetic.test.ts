@@ -1,7 +1,7 @@
 /** The arithmetic of tables: an entry's addition against bigint with limbs at their bounds, the bounds of all other products, and sums
  *  against noble for scalars that no hash would give. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { isEd25519InputStrict } from "../../../crypto/ed25519_point.ts";
 import { bytesOfTable, createTableArithmetic, TABLES_START, type Table } from "../../../crypto/ed25519_tables/arithmetic.ts";

@@ -2,7 +2,7 @@
  *  has vectors of its own, so that simulated runs are the same on every runtime. */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import type { SealingBackend } from "../../../types/sealing/sealing.ts";
 import { SEALING_GOLDEN_FILE, sealingGolden } from "../../conformance/sealing_golden.ts";

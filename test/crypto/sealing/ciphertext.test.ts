@@ -1,7 +1,7 @@
 /** Sealing, checking, sharing and opening. Properties run often on the double, whose protocol code is the same, and a few times on the real groups.
  *  A sealer that lies is built by hand with a valid proof (support.ts). */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { AssertionError } from "../../../types/assert.ts";
 import { asciiBytes, bytesEqual, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";

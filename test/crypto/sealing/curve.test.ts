@@ -1,7 +1,7 @@
 /** The arithmetic on public points: the field against bigint, the bound on limbs, and the group against libsodium, on seeded and on edge
  *  inputs. The published vectors and the whole suite run on it in the other files of this folder. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createSealingBackend } from "../../../crypto/sealing/backend.ts";
 import { createRunningSum } from "../../../crypto/sealing/curve/edwards.ts";

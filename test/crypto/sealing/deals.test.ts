@@ -1,6 +1,6 @@
 /** Dealing without a trusted dealer: fresh keys, cheating dealers, complaints, resharing. Properties run on the double, single cases on all groups. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { keyIdOf } from "../../../crypto/sealing/key_id.ts";
 import { AssertionError } from "../../../types/assert.ts";

@@ -1,6 +1,6 @@
 /** The groups under the sealing suite: published vectors of ristretto255 on the real ones, agreement on anything, laws of all. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import type { Group } from "../../../crypto/sealing/group.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";

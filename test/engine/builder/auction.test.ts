@@ -1,6 +1,6 @@
 /** B9 and the bounds of the auction, each by itself, and both under random use against plain lists. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { bidHashOf } from "../../../crypto/hashes.ts";
 import { AUCTION_LIMITS, type Auction, type AuctionLimits, bytesInMemory, createAuction } from "../../../engine/builder/auction.ts";

@@ -1,6 +1,6 @@
 /** P1 to P4 of the bundle pool, each by itself, and its bounds under random use. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { type BundleContents, type BundleId, failureOf } from "../../../engine/builder/bundle.ts";

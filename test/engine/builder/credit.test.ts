@@ -1,6 +1,6 @@
 /** B9: what a proposer expects of a bid whose share rests on what its block brings. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { AUCTION_LIMITS, createAuction } from "../../../engine/builder/auction.ts";
 import { CREDIT_BLOCKS, CREDIT_FACTOR, CREDIT_HEIGHTS, createBuilderCredit, NEWCOMER_HEIGHTS } from "../../../engine/builder/credit.ts";

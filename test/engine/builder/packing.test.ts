@@ -1,6 +1,6 @@
 /** K1 to K8: each by itself on a toy application in which order matters, and all of them under random contents. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { type CandidateBundle, readBundle } from "../../../engine/builder/bundle.ts";
 import { GROUP_ROUNDS_MAX, type Packed, pack, SIMULATIONS_MAX, TAIL_LIMITS } from "../../../engine/builder/packing.ts";

@@ -1,6 +1,6 @@
 /** K6 to K8 on the real ledger: what packing says a block brings is by how much executing exactly that block raises the fee recipient's balance. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { type CandidateBundle, readBundle } from "../../../engine/builder/bundle.ts";

@@ -1,6 +1,6 @@
 /** The strategies that ship: what holds of every strategy, and what each is for. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { STRATEGIES } from "../../../engine/builder/strategies.ts";
 import { type BidSituation, LOSSES_WINDOW, type Strategy } from "../../../engine/builder/strategy.ts";

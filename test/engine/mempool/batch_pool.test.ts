@@ -1,6 +1,6 @@
 /** Batches by author: quotas, rings, the table of rows, and the choice of a block's transactions. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { POOL_REFUSALS } from "../../../engine/mempool/refusals.ts";
 import { selectOpen } from "../../../engine/mempool/selection.ts";

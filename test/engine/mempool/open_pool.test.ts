@@ -1,6 +1,6 @@
 /** M1 to M5 of the open pool, each by itself, and all of them under random use against a pool that is a plain array. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createOpenPool, type OpenPool, type OpenPoolLimits, SELECT_MISFITS_MAX } from "../../../engine/mempool/open_pool.ts";
 import { POOL_REFUSALS } from "../../../engine/mempool/refusals.ts";

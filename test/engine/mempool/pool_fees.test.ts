@@ -1,6 +1,6 @@
 /** M5 by fee class and M6 of the open pool: each by itself, and both under random use against a pool that is a plain array. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createOpenPool, type OpenPool, type OpenPoolLimits, type PoolFees } from "../../../engine/mempool/open_pool.ts";
 import type { CheckResult, ParsedTransaction } from "../../../types/application.ts";

@@ -1,6 +1,6 @@
 /** S1 to S3 of the sealed pool, the bounds that it shares with the open pool, and all of it under random use against plain arrays. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import type { OpenPoolLimits } from "../../../engine/mempool/open_pool.ts";
 import { SEALED_REFUSALS } from "../../../engine/mempool/refusals.ts";

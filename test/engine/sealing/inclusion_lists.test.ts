@@ -1,6 +1,6 @@
 /** N1 to N4: lists as a leader keeps and chooses them, and as voters check them. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import {
   createInclusionKeeper,

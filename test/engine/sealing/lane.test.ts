@@ -1,7 +1,7 @@
 /** LN1 to LN6 of the canonical lane, each by itself, and ages along random chains of blocks. What holds for any lists is in
  *  lane_properties.test.ts. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import {
   type FirstListed,

@@ -1,7 +1,7 @@
 /** LN7 and LN8: what decides between equals in the sealed lane. A sender that seals again and again, and a leader that varies its list, gain nothing
  *  in the order in which a lane runs. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { orderSealedLane } from "../../../engine/sealing/lane.ts";
 import { orderOfExecution } from "../../../engine/sealing/lane_draw.ts";

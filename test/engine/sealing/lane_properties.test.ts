@@ -1,7 +1,7 @@
 /** What holds of the canonical lane for any lists, among them f whose makers say what they like: honest lists name what their maker
  *  holds, the others name anything, also false descriptions. `plainLane` is a second, slower statement of the lane. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { type FirstListed, orderSealedLane, type SealedLaneInput, type SealedLaneOrder } from "../../../engine/sealing/lane.ts";
 import { Height, type TransactionHash } from "../../../types/ids.ts";

@@ -1,6 +1,6 @@
 /** The one budget of a block, with a module whose hook takes a pass of any length. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createGasBudget, leavesWorkForPasses } from "../../../engine/replica/offer_flow.ts";
 import {

@@ -1,6 +1,6 @@
 /** The queue in front of the machine: bounds, drop rules, order; and how the durable of several steps becomes one write. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import type { Durable, ReplicaInput } from "../../../engine/replica/interface.ts";
 import { mergeDurable } from "../../../node/driver/durable_batch.ts";

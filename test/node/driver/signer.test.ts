@@ -1,6 +1,6 @@
 /** The signer as a second guard: what it signs never contradicts itself, against the rules stated again on pairs of vote payloads. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { exitCodeOf } from "../../../command/failure.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";

@@ -1,6 +1,6 @@
 /** Text, JSON and amounts as people's programs write them. The JSON reader is compared with the runtime's own wherever that one reads at all. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { readJson } from "../../../node/config/json_text.ts";
 import { decodeText } from "../../../node/config/text_file.ts";

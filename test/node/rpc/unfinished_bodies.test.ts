@@ -1,7 +1,7 @@
 /** The bound on request bodies that are still arriving: its rules, and the figures of the manual on real listeners. */
 
 import { IncomingMessage } from "node:http";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createGateway } from "../../../client/gateway.ts";
 import { OWN_RUNTIME } from "../../../command/paths.ts";

@@ -1,6 +1,6 @@
 /** The checks of the consistency workload on histories that are listed or drawn, and their export. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { checkHistory } from "../../../chaos/history/checker.ts";
 import { formatHistory } from "../../../chaos/history/edn.ts";

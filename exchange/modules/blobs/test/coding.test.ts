@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { ByteVectorType, VectorCompositeType } from "@chainsafe/ssz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createStream } from "../../../../chaos/trace/streams.ts";
 import { INSTALLERS } from "../../../../scripts/gate/installers.ts";

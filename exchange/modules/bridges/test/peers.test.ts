@@ -1,6 +1,6 @@
 /** The light client, forks and thaws, against relayers that lie and against a peer whose quorum is corrupt. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { verifyEd25519 } from "../../../../crypto/ed25519_noble.ts";

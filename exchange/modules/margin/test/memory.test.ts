@@ -1,6 +1,6 @@
 /** What the module keeps in memory changes no result, and its arithmetic in doubles equals that of BigInt. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { Height, TimestampMs } from "../../../../types/ids.ts";
 import { LATEST_RULES } from "../../../../types/protocol_rules.ts";

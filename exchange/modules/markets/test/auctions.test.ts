@@ -1,6 +1,6 @@
 /** Batch auctions (X71) and halts (X47) of spot markets. The price is compared with a search through all prices. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { ALICE, BOB, CAROL } from "../../../../test/ledger/ledger_fixture.ts";
 import type { MarketOperation } from "../../../../types/markets/market_operation.ts";

@@ -1,6 +1,6 @@
 /** Exact arithmetic (X2, X3), and the trees that find the best price (X6), against BigInt and sorted lists. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { ALICE, BOB } from "../../../../test/ledger/ledger_fixture.ts";
 import { integersFrom } from "../../../../test/support/arbitraries.ts";

@@ -1,6 +1,6 @@
 /** Covered series under segregated margin. A lot is 0.01 coins and a tick a cent, so 100 lots at 10,000 ticks are one coin at 100.00. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { plannedModuleOf } from "../../../../crypto/table_proof.ts";
 import { atVersion } from "../../../../types/modules/versions.ts";

@@ -1,6 +1,6 @@
 /** Adapting a compiler's output. The reference is the original itself, on the runtime's engine with its own memory. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { codeHashOf } from "../crypto/program_ids.ts";
 import { exampleCode, LISTINGS } from "../examples/index.ts";

@@ -1,6 +1,6 @@
 /** The examples, from their listings, called with the text that a user would give. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { holds } from "../../../../test/support/property.ts";
 import { parseUnits } from "../../../../types/assets/units.ts";

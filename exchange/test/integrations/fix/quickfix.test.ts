@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { serve, setAgent } from "../../../../client/index.ts";
 import { testnetSeed } from "../../../../client/testnet.ts";

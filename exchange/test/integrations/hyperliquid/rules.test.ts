@@ -2,7 +2,7 @@
 
 import { EventEmitter } from "node:events";
 import { secp256k1 } from "@noble/curves/secp256k1.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t, { type Test } from "tap";
 import { MAY_BE_PUBLIC } from "../../../../client/exposure.ts";
 import { addressOf, createSecp256k1Verifier, secp256k1PublicKeyOf } from "../../../../crypto/secp256k1.ts";

@@ -1,6 +1,6 @@
 /** The indexer's fast decimals against the SDK's. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { formatSteps, formatUnits, trimZeros } from "../../../../types/assets/units.ts";
 import { addDecimals, decimalOf, formatterOf } from "../../../integrations/indexer/decimals.ts";

@@ -1,6 +1,6 @@
 /** What voters remember of builders, against a memory that keeps everything. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { sha256 } from "../../../../crypto/hashes.ts";
 import {

@@ -1,6 +1,6 @@
 /** E44: when a key is not dealt again. Holders are numbers; the last test attacks every sharing of random histories. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import type { KeygenValidator } from "../../../../engine/sealing/keygen/interface.ts";
 import { NO_KEY_HOLDERS, needsFreshKey, withOthersExposed, withSharing } from "../../../../engine/sealing/keygen/key_holders.ts";

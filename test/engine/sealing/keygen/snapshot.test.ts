@@ -1,7 +1,7 @@
 /** Random key generations: f validators cheat or are silent, blocks take what is due in any order or not at all. After every block
  *  all machines have the same bytes, and a machine restored from them goes on as the others do. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t, { type Test } from "tap";
 import type { Keygen } from "../../../../engine/sealing/keygen/interface.ts";
 import { createFastSealing } from "../../../../simulator/cluster/fast_sealing.ts";
