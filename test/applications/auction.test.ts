@@ -58,7 +58,7 @@ t.test("auction: each operation is refused outside its phase and its role", asyn
 
 t.test("auction: for any bids, the balances equal those computed from the sorted bids", async () => {
   const amount = fc.bigInt(0n, 6n);
-  const property = fc.asyncProperty(amount, fc.array(amount, { maxLength: 5 }), async (reserve, amounts) => {
+  const property = fc.property(amount, fc.array(amount, { maxLength: 5 }), async (reserve, amounts) => {
     const { chain, bid, reveal } = await openAuction(reserve);
     const bids = amounts.map((amount, index) => ({ name: `bidder ${index}`, amount }));
     for (const { name, amount } of bids) bid(name, amount);

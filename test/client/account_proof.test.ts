@@ -86,7 +86,7 @@ t.test("CL6: verifyAccount: agrees with the ledger's verifier on proofs of any a
     if (!ours.ok || !theirs.ok) return ours.ok === theirs.ok;
     return ours.available === theirs.record?.available;
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });
 
 t.test("accountStatusOf: the certified part is there only whole", async (t) => {

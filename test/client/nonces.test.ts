@@ -75,7 +75,7 @@ t.test("handOutNonces: any mix of looks and signatures up to a hundred in flight
     }
     return true;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("CL25: takeNonceAfter: counts only while nothing else takes nonces, and not far beyond the confirmed ones", async (t) => {
@@ -165,7 +165,7 @@ t.test("CL17, CL50: orders that are rejected together, in any order, and then re
     }
     return true;
   });
-  holds(t, property, 100);
+  await holds(t, property, 100);
 });
 
 t.test("CL46: a sender has 256 different nonces in flight, as the chain's window has, and then reuses the upper 128", async (t) => {

@@ -113,7 +113,7 @@ t.test("CL86: wherever a reader begins, the same packs count as for one that rem
     minLength: 1,
     maxLength: 14,
   });
-  const property = fc.asyncProperty(blocks, fc.nat(), async (drawn, start) => {
+  const property = fc.property(blocks, fc.nat(), async (drawn, start) => {
     let timeMs = 0;
     const chain = drawn.map(({ gapMs, ids }, index) => {
       timeMs += gapMs;

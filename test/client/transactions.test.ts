@@ -266,5 +266,5 @@ t.test("encodeSigned: signs the same message, and gives the same bytes, as the c
   const isSame = fc.property(transactionPayloads, (payload) =>
     bytesEqual(encodeSigned(payload, sign), buildTransaction({ payload, sign })),
   );
-  holds(t, isSame, 200);
+  await holds(t, isSame, 200);
 });

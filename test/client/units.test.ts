@@ -45,7 +45,7 @@ t.test("parseUnits: ordinary spellings are exact, and anything else says what is
     fc.nat(38),
     (units, decimals) => parseUnits(formatUnits(units, decimals), decimals) === units,
   );
-  t.doesNotThrow(() => fc.assert(inverts));
+  await t.resolves(fc.assert(inverts));
 });
 
 t.test("catalog: finds by symbol in any case and by number, also on a chain without symbols", async (t) => {
@@ -80,7 +80,7 @@ t.test("X11, X27: previewOrder refuses, reserves and charges what the ledger doe
     fc.integer({ min: 1, max: 5_000 }),
     fc.oneof(fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1_000, max: 4_000 })),
   );
-  for (const [ticks, lots] of fc.sample(drawn, 60).concat([
+  for (const [ticks, lots] of (await fc.sample(drawn, { numRuns: 60 })).concat([
     [99, 1],
     [100, 1],
   ])) {

@@ -54,7 +54,7 @@ t.test("foldPauses: the k-th lost view in a row pauses its leader for min(2^k, 6
 });
 
 t.test("leaderOf: pauses never leave less than a quorum, by weight", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 9 }),
       fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 1, maxLength: 60 }),

@@ -62,7 +62,7 @@ t.test(
         !views.some((turn) => !faulty.includes(turn.leader) && isMoved(turn)) && tookMs <= 2 * views.length * (usualMs + PROPOSE_DELAY_MS)
       );
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...SETS), fc.array(tactic, { minLength: 1, maxLength: 17 }), fc.constantFrom(USUAL_MS, 120), property),
     );
   },
@@ -174,7 +174,7 @@ t.test("LT3: one delayed view of an honest leader raises Δ beside a slow leader
 });
 
 t.test("LT3: stalls of a noisy machine, which hit any leader, use up no budget", async (t) => {
-  const draws = fc.sample(fc.noBias(fc.integer({ min: 0, max: 999 })), { numRuns: 4_000, seed: 1 });
+  const draws = await fc.sample(fc.noBias(fc.integer({ min: 0, max: 999 })), { numRuns: 4_000, seed: 1 });
   // One view in ten stalls for up to 140 ms.
   const views = warmModelOf(equal(4), 20).play(1_000, () => ({ ms: draws.at(-1) < 100 ? 40 + draws.pop() : 10 + (draws.pop() % 20) }));
   t.same(

@@ -23,7 +23,7 @@ t.test("R9: records of one view are merged, whatever their order", async (t) => 
     record(4, { proposedHash: A, votedHash: A, votedHeight: Height.of(2) }),
     record(4, { proposedHash: A, votedHash: A, votedHeight: Height.of(2), committedHash: A, committedHeight: Height.of(2) }),
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(stages, { minLength: 3 }), (shuffled) => {
       const merged = open(shuffled).get(View.of(4));
       return merged.committedHash === A && merged.votedHash === A && merged.proposedHash === A && merged.votedHeight === 2;

@@ -225,7 +225,7 @@ t.test("Δ: a QC comes long after the view's deadline, Δ grows by a step and no
 });
 
 t.test("Δ: follows the measured delay and stays within its bounds", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -100, max: 100_000 }), { maxLength: 50 }), (samples) => {
       let estimate = NO_ESTIMATE;
       for (const sample of samples) estimate = measureDelay(estimate, sample, CONFIG);

@@ -24,10 +24,10 @@ const spoil = (vote: SignedVote): SignedVote => ({
 });
 
 t.test("R3: a quorum is strictly more than two thirds of the weight, not of the heads", async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1, maxLength: 12 }),
-      fc.infiniteStream(fc.boolean()),
+      fc.iterator(fc.boolean(), { minLength: Infinity }),
       (weights, picks) => {
         const fixture = createFixture(weights);
         const collector = createVoteCollector(fixture);
@@ -80,7 +80,7 @@ t.test("R11: votes over direct links cost one aggregate check per certificate, a
 
 t.test("R11: a bad signature at quorum is found, dropped and blamed; the certificate is made from the rest", async () => {
   const weights = [1, 1, 1, 1, 1, 1, 1];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.integer({ min: 1, max: 6 }), { maxLength: 2 }), (badOnes) => {
       const driver = createDriver({ weights });
       const header = headerOver(undefined, 1, { count: 7 });

@@ -48,7 +48,7 @@ t.test("deriveSecretKey: any seed of 32 bytes or more, both backends derive, sig
         .join();
     return both(outputs) !== "differ";
   });
-  holds(t, inputs, 12);
+  await holds(t, inputs, 12);
 });
 
 t.test("deriveSecretKey: fewer than 32 bytes of seed, assertion", async (t) => {
@@ -92,7 +92,7 @@ t.test("verify: honest signature accepted; other key, message, or any flipped bi
     bytes[bit >> 3] = (bytes[bit >> 3] as number) ^ (1 << (bit & 7));
     return both((suite) => suite.verify(bytes.subarray(0, 48), MESSAGE, bytes.subarray(48))) === false;
   });
-  holds(t, flips, 25);
+  await holds(t, flips, 25);
 });
 
 t.test("verify: message in shared memory, same result", async (t) => {
@@ -239,12 +239,12 @@ t.test("isPublicKey, aggregate: random bytes with plausible flags, both backends
   const flag = fc.constantFrom(0x00, 0x20, 0x40, 0x80, 0xa0, 0xc0, 0xe0);
   const random = (length: number) =>
     fc.tuple(bytesOf(length), flag).map(([bytes, bits]) => Uint8Array.from(bytes, (byte, at) => (at === 0 ? (byte & 0x1f) | bits : byte)));
-  holds(
+  await holds(
     t,
     fc.property(random(48), (key) => both((suite) => suite.isPublicKey(key)) === false),
     40,
   );
-  holds(
+  await holds(
     t,
     fc.property(random(96), (signature) => both((suite) => hexOf(suite.aggregate([signature]))) !== "differ"),
     40,

@@ -270,7 +270,7 @@ t.test("signEd25519: a seed of another length, assertion", async (t) => {
 
 t.test("signEd25519: random seeds and messages, byte-identical and accepted; any flipped bit refused by both", async (t) => {
   const flips = fc.record({ part: fc.constantFrom("key", "message", "signature"), at: fc.nat(511) });
-  holds(
+  await holds(
     t,
     fc.property(bytesOf(32), fc.uint8Array({ minLength: 1, maxLength: 300 }), flips, (seed, message, { part, at }) => {
       const key = sodium.ed25519PublicKeyOf(seed);
@@ -286,17 +286,17 @@ t.test("signEd25519: random seeds and messages, byte-identical and accepted; any
 });
 
 t.test("verifyEd25519: random bytes as key and signature, refused by both", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(
       fc.uint8Array({ maxLength: 33 }),
       fc.uint8Array({ maxLength: 40 }),
       fc.uint8Array({ maxLength: 65 }),
-      (...input) => resultOf(...input) === false,
+      (key, message, signature) => resultOf(key, message, signature) === false,
     ),
     100,
   );
-  holds(
+  await holds(
     t,
     fc.property(
       bytesOf(32),

@@ -23,7 +23,7 @@ t.test("B10: groupHashOf: SHA-256 over the tag and the payloads' own hashes, in 
     const isSame = left.length === right.length && left.every((each, index) => bytesEqual(each, right[index] as Uint8Array));
     return (groupHashOf(left) === groupHashOf(right)) === isSame;
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });
 
 t.test("B10: groupChecksOf: each member signs tag, group and its own payload", async (t) => {

@@ -51,7 +51,7 @@ t.test("sha256: bytes in shared memory, same digest", async (t) => {
 
 t.test("bodyRootOf: any list, equals the SSZ root of a list limited to the next power of two", async (t) => {
   // SSZ pads to the limit of the type; with the next power of two as limit the two definitions meet.
-  holds(
+  await holds(
     t,
     fc.property(fc.array(hashes<TransactionHash>(), { minLength: 1, maxLength: 40 }), (list) => {
       const limit = 2 ** Math.ceil(Math.log2(list.length));
@@ -96,7 +96,7 @@ t.test("hashTransaction: plain SHA-256 of the bytes", async (t) => {
 });
 
 t.test("hashHeader, chainIdOf, validatorSetContext: SHA-256 over their own tag and the encoding", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(blockHeaders, firstGenesisFiles, validatorSets, (header, genesis, set) => {
       const isHeader = hashHeader(header) === oracle(concatBytes([TAGS.header, blockHeaderCodec.encode(header)]));
@@ -110,7 +110,7 @@ t.test("hashHeader, chainIdOf, validatorSetContext: SHA-256 over their own tag a
 });
 
 t.test("validatorSetContext: R13, the same members in another epoch have another name", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(validatorSets, (set) => {
       const later = { ...set, epoch: Epoch.of(set.epoch === 0 ? 1 : set.epoch - 1) };

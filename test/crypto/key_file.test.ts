@@ -65,7 +65,7 @@ t.test("sealKeyFile: random keys and passphrases, opened again", async (t) => {
       return opened.ok && toHex(opened.keys.blsSecretKey) === toHex(sample.keys.blsSecretKey);
     },
   );
-  holds(t, sealed, 8);
+  await holds(t, sealed, 8);
 });
 
 t.test("publicKeysInKeyFile: read without the passphrase, the public keys of the secrets inside", async (t) => {
@@ -144,7 +144,7 @@ t.test("openKeyFile: one character replaced anywhere, never other keys and never
     const opened = openKeyFile(altered, input.passphrase);
     return !opened.ok || toHex(opened.keys.blsSecretKey) === toHex(keys.blsSecretKey);
   });
-  holds(t, replaced, 60);
+  await holds(t, replaced, 60);
 });
 
 t.test("sealKeyFile: wrong lengths, cost outside its bounds or no secret key, assertion", async (t) => {

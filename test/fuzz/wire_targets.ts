@@ -57,11 +57,12 @@ function acceptedBy<T>(decode: (bytes: Uint8Array) => { readonly ok: true; reado
 }
 
 const MESSAGES = GOLDEN_MESSAGES.map(encodeMessage);
+const GENERATED = await Promise.all(WIRE_TYPES.map((type) => fc.sample(type.samples, { seed: 1, numRuns: 3 })));
 
 /** The golden vectors of a type, and a few generated values. */
-function targetOfType(type: WireType): Target {
+function targetOfType(type: WireType, index: number): Target {
   const golden = GOLDEN_CODECS.filter(({ name }) => name === type.name).flatMap(({ cases }) => cases.map(({ bytes }) => bytes));
-  const generated = fc.sample(type.samples, { seed: 1, numRuns: 3 }).map(({ bytes }) => bytes);
+  const generated = GENERATED[index].map(({ bytes }) => bytes);
   const inputs = [...golden, ...MESSAGES.filter(() => golden.length === 0), ...generated].filter((bytes) => type.decode(bytes).ok);
   return binaryTarget(`wire/${type.name.replaceAll(" ", "")}`, inputs, roundTrip(acceptedBy(type.decode), type.encode));
 }

@@ -78,7 +78,7 @@ t.test("L10: verifyAccountProof: any changed byte, cut or extension is refused",
       (bytes) => !verifyAccountProof({ root: fixture.ledger.root, ...query, proof: bytes }).ok,
     );
   });
-  holds(t, property, 400);
+  await holds(t, property, 400);
 });
 
 t.test("L10: verifyAccountProof: true records do not prove the absence of an account that is open", async (t) => {
@@ -148,7 +148,7 @@ t.test("L10: frozenState: proves what was, whatever is opened and paid later", a
       }),
     );
   });
-  holds(t, property, 25);
+  await holds(t, property, 25);
 });
 
 t.test("L10: frozenState: a simulation before it leaves no trace", async (t) => {

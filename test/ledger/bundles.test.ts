@@ -274,7 +274,7 @@ for (const rules of [1, 2] as const) {
           if (fixture.ledger.root !== fixture.model.root()) throw new Error("something else expires");
         }
       });
-      holds(t, property, 60);
+      await holds(t, property, 60);
       t.comment(JSON.stringify(tally));
       t.ok(tally.included > 40 && tally.failed > 100 && tally.changes > 40, JSON.stringify(tally));
       t.equal(tally.shares > 10, rules === 2);

@@ -191,8 +191,7 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
           if (difference !== undefined) throw new Error(`differs from the model: ${difference}`);
         }
       });
-      const details = fc.check(property, { numRuns: 200 });
-      t.equal(details.failed, false, fc.defaultReportMessage(details) ?? `${details.numRuns} runs from seed ${details.seed}`);
+      await t.resolves(fc.assert(property, { numRuns: 200 }));
       const unseen = [...Object.entries(OPERATION_CODES), ...Object.entries(TRANSACTION_CODES)].filter(([, code]) => !seen.has(code));
       t.comment(`codes that chance did not produce: ${unseen.map(([name]) => name).join(", ") || "none"}`);
     },
@@ -231,7 +230,7 @@ for (const [name, genesis] of Object.entries(CHAINS)) {
       const isFrozen = snapshot.chunks.every((chunk, index) => Buffer.compare(bytesOfChunk(chunk), before[index] as Uint8Array) === 0);
       if (!isFrozen) throw new Error("a later block changed a snapshot");
     });
-    holds(t, property, 60);
+    await holds(t, property, 60);
   });
 }
 
@@ -258,7 +257,7 @@ t.test("SP2 SP7: random blocks as rows and as objects: the same checks, costs, r
       deepStrictEqual(result.events.receiptsRoot.length, 32);
     }
   });
-  holds(t, property, 60);
+  await holds(t, property, 60);
 });
 
 t.test("M11: over random blocks, an old precheck and the table of senders give the ledger's own check", async (t) => {
@@ -292,5 +291,5 @@ t.test("M11: over random blocks, an old precheck and the table of senders give t
       waiting.forEach(compare);
     }
   });
-  holds(t, property, 60);
+  await holds(t, property, 60);
 });

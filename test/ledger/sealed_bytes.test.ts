@@ -61,7 +61,7 @@ t.test("L11: parseSealedTransaction: every envelope is taken with its fields, it
     const isNamed = transaction.hash === hashTransaction(bytes) && bytesEqual(signature.signature, value.signature);
     return isHeadSame && isTailSame && isSigned && isSealed && isNamed && transaction.sealed?.fee === value.fee;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("L11: parseSealedTransaction: damaged bytes never throw and are taken only when the codec takes them", async (t) => {
@@ -74,7 +74,7 @@ t.test("L11: parseSealedTransaction: damaged bytes never throw and are taken onl
     const parsed = parseSealedTransaction(bytes);
     return !parsed.ok || sealedEnvelopeCodec.decode(bytes).ok;
   });
-  holds(t, property, 1_000);
+  await holds(t, property, 1_000);
 });
 
 t.test("SP15: parseSealedTransaction: any one byte of the head changed, the same validation result and fields as the codec", async (t) => {
@@ -149,7 +149,7 @@ t.test("L15: contentCountOf: takes what decodeContent takes, also of damaged mes
     for (const { at, byte } of changes) message[at % message.length] = byte;
     return contentCountOf(message) === decodeContent(message)?.operations.length;
   });
-  holds(t, property, 2_000);
+  await holds(t, property, 2_000);
   for (const message of [new Uint8Array(0), new Uint8Array(256), new Uint8Array(65_536).fill(255)])
     t.equal(contentCountOf(message), undefined);
 });
@@ -170,6 +170,6 @@ t.test("L15: TransactionReader: a sealed transaction is laid out as the open one
     const end = PAYLOAD.operations + operations.length * 16;
     return isAlike(0, PAYLOAD.operations - 1) && isAlike(PAYLOAD.operations, end) && sealed.operationCount === open.operationCount;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
   t.equal(CONTENT_AT, 3);
 });

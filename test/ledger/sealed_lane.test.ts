@@ -97,7 +97,7 @@ t.test(
         if (available(fixture, FEE_ACCOUNT) - before !== kept) throw new Error("fees");
       }
     });
-    holds(t, property, 300);
+    await holds(t, property, 300);
   },
 );
 
@@ -178,7 +178,7 @@ t.test("L15: content: a sealed transaction acts alike to an open one with the sa
     const second = open.run([open.payload(ALICE, content)]);
     return sealed.ledger.root === open.ledger.root && first.receipts[0]?.code === second.receipts[0]?.code;
   });
-  holds(t, property, 100);
+  await holds(t, property, 100);
 });
 
 t.test("L15: content: 1,023 operations in one envelope run and pay for themselves", async (t) => {

@@ -305,7 +305,7 @@ for (const rules of [1, 2] as const) {
       fixture.run([], 1_000);
       if (fixture.ledger.root !== fixture.model.root()) throw new Error("a simulation changed what expires");
     });
-    holds(t, property, 50);
+    await holds(t, property, 50);
     t.comment(JSON.stringify(tally));
     t.ok(tally.groups > 100 && tally.failed > 20 && tally.gains > 20, JSON.stringify(tally));
   });

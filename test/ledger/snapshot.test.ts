@@ -57,7 +57,7 @@ t.test("L12: restore: a changed byte, length, order, root or height is refused a
     const damaged = damage(snapshot, what, at, change);
     return target.restore(damaged) === false && target.root === before && target.height === 0;
   });
-  holds(t, property, 150);
+  await holds(t, property, 150);
   t.equal(target.restore(snapshot), true, "the undamaged one is taken");
 });
 

@@ -69,7 +69,7 @@ t.test(
       }
       return toHex(table.root()) === oracle(table) && shared.every(({ live, copy }) => toHex(bytesOfChunk(live)) === toHex(copy));
     });
-    holds(t, property, 60);
+    await holds(t, property, 60);
   },
 );
 
@@ -125,7 +125,7 @@ t.test(
         slots.every((at, index) => textOf(new Uint8Array(table.record(at).buffer), table.siblings(at)) === texts[index]),
       );
     });
-    holds(t, property, 60);
+    await holds(t, property, 60);
   },
 );
 

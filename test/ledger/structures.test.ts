@@ -47,13 +47,13 @@ t.test("L7: amounts in words: sums, differences, order and cover equal BigInt's,
     const isSum = readAmount(sum, 0) === (a + b) % RANGE && carry === Number(a + b >= RANGE);
     return isInRange && isFunded && isOrdered && isSum && readAmount(difference, 0) === (a - b + RANGE) % RANGE && borrow === Number(a < b);
   });
-  holds(t, property, 2_000);
+  await holds(t, property, 2_000);
   const integers = fc.property(fc.maxSafeNat(), (value) => {
     const words = new Uint32Array(2);
     writeInteger(words, 0, value);
     return readInteger(words, 0) === value;
   });
-  holds(t, integers, 500);
+  await holds(t, integers, 500);
 });
 
 t.test("L8: ExpiryQueue: gives the earliest time, then the lowest slot, under any inserts and removals", async (t) => {
@@ -77,7 +77,7 @@ t.test("L8: ExpiryQueue: gives the earliest time, then the lowest slot, under an
       !queue.remove(1)
     );
   });
-  holds(t, property, 60);
+  await holds(t, property, 60);
 });
 
 function tableOf(keys: readonly number[]): RecordTable {
@@ -110,7 +110,7 @@ t.test("L13: RecordIndex: finds what a Map finds under any inserts and removals,
       return keys.every((key, at) => index.find(keyWords(key)) === (held.has(at + 1) ? at + 1 : 0));
     },
   );
-  holds(t, property, 15);
+  await holds(t, property, 15);
 });
 
 t.test("L10: KeyOrder: predecessors are those of a sorted array under any inserts and removals", async (t) => {
@@ -140,5 +140,5 @@ t.test("L10: KeyOrder: predecessors are those of a sorted array under any insert
       );
     },
   );
-  holds(t, property, 25);
+  await holds(t, property, 25);
 });

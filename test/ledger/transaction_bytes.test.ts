@@ -52,7 +52,7 @@ t.test("L11: parseTransaction: every encoding is accepted with the codec's field
       toHex(check.publicKey) === value.sender && bytesEqual(check.message, signingMessageOf(value)) && bytesEqual(check.signature, signed);
     return sameFields && sameCheck && transaction.hash === hashTransaction(bytes) && transaction.operationCount === value.operations.length;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("L11: TransactionReader: words stand at the documented offsets, also for bytes at an odd address", async (t) => {
@@ -70,7 +70,7 @@ t.test("L11: TransactionReader: words stand at the documented offsets, also for 
     const feeMax = BigInt(reader.words[PAYLOAD.feeMax] ?? 0) + (BigInt(reader.words[PAYLOAD.feeMax + 1] ?? 0) << 32n);
     return isHeaderSame && feeMax === value.feeMax && value.operations.every((each, index) => isSameOperation(reader.words, index, each));
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 function isSameOperation(words: Uint32Array, index: number, expected: Operation): boolean {
@@ -112,7 +112,7 @@ t.test(
       fc.oneof(damaged, fc.uint8Array({ maxLength: 400 })),
       (bytes) => parseTransaction(bytes).ok === signedTransactionCodec.decode(bytes).ok && isReadAlike(bytes),
     );
-    holds(t, property, 3_000);
+    await holds(t, property, 3_000);
   },
 );
 

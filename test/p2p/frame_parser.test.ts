@@ -35,7 +35,7 @@ t.test("createFrameParser: any split of a stream, the same frames", async (t) =>
       parser.bufferedBytes === 0 && parsed.length === bodies.length && parsed.every((frame, i) => bytesEqual(frame, bodies[i] ?? frame))
     );
   });
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 500 }));
+  await t.resolves(fc.assert(property, { numRuns: 500 }));
 });
 
 t.test("createFrameParser: an unfinished frame keeps no view of a Buffer that is mostly other bytes", async (t) => {
@@ -61,7 +61,7 @@ t.test("createFrameParser: hostile bytes, never throws and never holds more than
     }
     return true;
   });
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 1_000 }));
+  await t.resolves(fc.assert(property, { numRuns: 1_000 }));
 });
 
 t.test("createFrameParser: length beyond the type's bound, refused at the fifth byte with nothing buffered", async (t) => {

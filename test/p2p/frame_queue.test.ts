@@ -39,7 +39,7 @@ t.test("createFrameQueue: any sequence of frames, bounds hold and the newest fra
     }
     return true;
   });
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 500 }));
+  await t.resolves(fc.assert(property, { numRuns: 500 }));
 });
 
 t.test("createFrameQueue: byte bound exceeded, the oldest frame of the kind that takes most bytes goes", async (t) => {

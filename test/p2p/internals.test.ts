@@ -11,7 +11,7 @@ import { concatBytes, toHex } from "../../types/bytes.ts";
 import { holds } from "../support/property.ts";
 
 t.test("cutFramesQuietly: wherever chunks end, the same frames but for empty ones, and nothing stays behind", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(fc.array(fc.nat(600), { maxLength: 6 }), fc.integer({ min: 1, max: 700 }), (lengths, chunkBytes) => {
       const decoder = { buffer: new Uint8ArrayList(), decode: (_: Uint8Array): Iterable<Uint8Array> => [] };

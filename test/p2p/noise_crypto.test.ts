@@ -28,7 +28,7 @@ t.test("noiseOptions: frames of any length, whole or in pieces, are those of noi
   const lengths = fc.oneof(fc.nat(1_300), fc.constantFrom(0, 4_080, 65_519));
   const exactly = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
   const rests = fc.tuple(exactly(12), fc.oneof(exactly(0), exactly(32)), exactly(32));
-  holds(
+  await holds(
     t,
     fc.property(lengths, fc.nat(1_400), rests, (length, cut, rest) => {
       const plain = bytesOf(length);

@@ -52,7 +52,7 @@ function pair(...held) {
 
 t.test("D13, SP6: whatever parts of batches and other hashes a proposal has, its frame comes back byte for byte", async (t) => {
   const parts = fc.array(fc.tuple(fc.nat(250), fc.nat(60)), { maxLength: 8 });
-  holds(
+  await holds(
     t,
     fc.property(parts, (list) => {
       const { proposer, receiver } = pair(A, B);
@@ -155,7 +155,7 @@ t.test("SP6: runs that lie are malformed, and give no proposal", async (t) => {
 t.test("SP6: any change of a frame of runs is survived", async (t) => {
   const { proposer, receiver } = pair(A, B);
   const { short } = propose(proposer, range(50, 100));
-  holds(
+  await holds(
     t,
     fc.property(fc.nat(100), fc.nat(255), fc.nat(short.length), (at, byte, cut) => {
       receiver.onFrame(0, short.with(1 + at, byte).subarray(0, 1 + cut));

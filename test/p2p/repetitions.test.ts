@@ -41,7 +41,7 @@ t.test(
       const [author, ...others] = flood(delaysMs, { count, isVote: true });
       return author.handedOver === 0 && others.every(({ sent, handedOver }) => sent === count && handedOver >= count);
     };
-    fc.assert(fc.property(networks, holds), { numRuns: 20 });
+    await fc.assert(fc.property(networks, holds), { numRuns: 20 });
   },
 );
 
@@ -50,7 +50,7 @@ t.test("GR1, GR2: other messages are handed over each time, and forwarded once, 
     flood(delaysMs, { count: 10, isVote: false })
       .slice(1)
       .every(({ sent, handedOver }) => sent === 1 && handedOver >= 10);
-  fc.assert(fc.property(networks, holds), { numRuns: 20 });
+  await fc.assert(fc.property(networks, holds), { numRuns: 20 });
 });
 
 t.test("GR2: a peer that repeats a vote every millisecond gets it forwarded four times a second", async (t) => {

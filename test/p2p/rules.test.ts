@@ -238,5 +238,5 @@ t.test("handshakeCodec, linkStatusCodec: round trip; hostile bytes never throw",
       codec.decode(versioned);
     }
   });
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 1_000 }));
+  await t.resolves(fc.assert(property, { numRuns: 1_000 }));
 });

@@ -39,7 +39,7 @@ t.test("frameHeader: the checksum is the same function below and above the size 
 });
 
 t.test("decodeFrame: gives back what frameHeader sealed, however the payload was split", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 50 }), { maxLength: 5 }),
       fc.uint8Array({ minLength: 16, maxLength: 16 }),

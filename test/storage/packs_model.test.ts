@@ -165,7 +165,7 @@ t.test(
       for (const each of script) await each(model);
     };
     await t.resolves(
-      fc.assert(fc.asyncProperty(fc.nat(), fc.array(moves, { minLength: 30, maxLength: 40 }), play), { seed: SEED, numRuns: 25 }),
+      fc.assert(fc.property(fc.nat(), fc.array(moves, { minLength: 30, maxLength: 40 }), play), { seed: SEED, numRuns: 25 }),
     );
   },
 );

@@ -25,18 +25,7 @@ const SMALL_LIMITS = {
 };
 
 type Move =
-  | "vote"
-  | "rival"
-  | "commit"
-  | "timeout"
-  | "finalize"
-  | "execute"
-  | "evidence"
-  | "repeat"
-  | "all"
-  | "snapshot"
-  | "crash"
-  | "restart";
+  "vote" | "rival" | "commit" | "timeout" | "finalize" | "execute" | "evidence" | "repeat" | "all" | "snapshot" | "crash" | "restart";
 const MOVES: readonly Move[] = [
   "vote",
   "rival",
@@ -158,6 +147,6 @@ async function play(script: readonly (readonly [Move, number])[]): Promise<void>
 }
 
 t.test("openFileStore: random saves, crashes and restarts, answers like its twin in memory", async (t) => {
-  await fc.assert(fc.asyncProperty(scriptArbitrary, play), { numRuns: 150 });
+  await fc.assert(fc.property(scriptArbitrary, play), { numRuns: 150 });
   t.pass("no difference found");
 });

@@ -6,8 +6,12 @@ import { fc } from "./seeded.ts";
 /** A counterexample of some hundred bytes says little beyond its beginning; the seed stands in front. */
 const REPORT_CHARACTERS_MAX = 4_000;
 
-export function holds<Values>(t: Test, property: fc.IProperty<Values>, numRuns: number): void {
-  const details = fc.check(property, { numRuns });
-  const report = fc.defaultReportMessage(details)?.slice(0, REPORT_CHARACTERS_MAX);
-  t.equal(details.failed, false, report ?? `${details.numRuns} runs from seed ${details.seed}`);
+export async function holds<Values>(t: Test, property: fc.Property<Values>, numRuns: number): Promise<void> {
+  const report = await fc
+    .assert(property, { numRuns, noDefaultPlugins: true, plugins: [fc.defaultReporter({ includeErrorInReport: true })] })
+    .then(
+      () => undefined,
+      (error: Error) => error.message.slice(0, REPORT_CHARACTERS_MAX),
+    );
+  t.ok(report === undefined, report ?? `${numRuns} runs from seed ${fc.readConfigureGlobal().seed}`);
 }

@@ -10,7 +10,7 @@ import { holds } from "../support/property.ts";
 const lists = fc.array(fc.uint8Array({ minLength: 1, maxLength: 40 }), { minLength: 1, maxLength: 20 });
 
 t.test("D4: batchCodec: any list and back, as views of the bytes that were read", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(lists, (transactions) => {
       const bytes = batchCodec.encode(transactions);
@@ -34,7 +34,7 @@ t.test("D4: batchCodec: whatever bytes are accepted are the one encoding of what
       return changed;
     }),
   );
-  holds(
+  await holds(
     t,
     fc.property(bytes, (given) => {
       const decoded = batchCodec.decode(given);

@@ -150,7 +150,7 @@ t.test("OfferedBid: other than as many hashes as the bid counts, or a bid that i
 
 /** The smallest header of height 5 that names `bid`. */
 const header: BlockHeader = {
-  ...(fc.sample(arbitraries.blockHeaders, { numRuns: 1, seed: 7 })[0] as BlockHeader),
+  ...((await fc.sample(arbitraries.blockHeaders, { numRuns: 1, seed: 7 }))[0] as BlockHeader),
   transactionCount: 0,
   bidHash: bidHashOf(bid),
   bundleCount: 1,
@@ -278,7 +278,7 @@ t.test("encodeBundle: the smallest size class that holds the content, filled up 
       return filled <= message.length && isSmallest && isPadded && decoded !== undefined && isSameContent(decoded.groups, each);
     },
   );
-  holds(t, property, 200);
+  await holds(t, property, 200);
   // 9 bytes frame the content, 4 each group and each transaction.
   const fits = messageBytesOf(0) - (4 + 1 + 4 + 4);
   t.equal(encodeBundle({ groups: [[new Uint8Array(fits)]] }).length, messageBytesOf(0));
@@ -321,6 +321,6 @@ t.test(
       const decoded = decodeBundle(framed);
       return decoded === undefined || isSameContent(decodeBundle(encodeBundle(decoded))?.groups ?? [], decoded.groups);
     });
-    holds(t, noise, 300);
+    await holds(t, noise, 300);
   },
 );

@@ -12,7 +12,7 @@ import { holds } from "../support/property.ts";
 
 t.test("SP1, SP7: the parts of a block are its encoding, also at the end of an epoch", async (t) => {
   const end = { nextSetHash: "11".repeat(32), closingHash: "22".repeat(32) };
-  holds(
+  await holds(
     t,
     fc.property(blocks, fc.boolean(), (given, isEnd) => {
       const each = isEnd ? { ...given, header: { ...given.header, end } } : given;
@@ -37,7 +37,7 @@ const decodedBy = (bytes: Uint8Array) => {
 
 t.test("SP7: decodeBlockInPlace gives what the codec gives, with views for transactions", async (t) => {
   const end = { nextSetHash: "11".repeat(32), closingHash: "22".repeat(32) };
-  holds(
+  await holds(
     t,
     fc.property(blocks, fc.boolean(), (given, isEnd) => {
       const bytes = blockCodec.encode(isEnd ? { ...given, header: { ...given.header, end } } : given);

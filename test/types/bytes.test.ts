@@ -10,7 +10,7 @@ import { holds } from "../support/property.ts";
 const bytes = fc.uint8Array({ maxLength: 40 });
 
 t.test("toHex, fromHex: any bytes, the text that Buffer writes, and back", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(bytes, (input) => toHex(input) === Buffer.from(input).toString("hex") && bytesEqual(fromHex(toHex(input)), input)),
     100,
@@ -31,7 +31,7 @@ t.test("tryFromHex: any text, undefined or the text again", async (t) => {
     const decoded = tryFromHex(input);
     return decoded === undefined ? !/^([0-9a-f]{2})*$/.test(input) : toHex(decoded) === input;
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });
 
 t.test("compareBytes, bytesEqual: any two arrays, the order of Buffer.compare", async (t) => {
@@ -40,11 +40,11 @@ t.test("compareBytes, bytesEqual: any two arrays, the order of Buffer.compare", 
     const expected = Buffer.compare(left, right);
     return Math.sign(compareBytes(left, right)) === expected && bytesEqual(left, right) === (expected === 0);
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });
 
 t.test("concatBytes: any parts, one after the other in a fresh array", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(fc.array(bytes), (parts) => toHex(concatBytes(parts)) === parts.map((part) => toHex(part)).join("")),
     100,

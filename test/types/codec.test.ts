@@ -92,7 +92,7 @@ for (const type of WIRE_TYPES) {
       const again = type.decode(shared);
       return decoded.ok && isDeepStrictEqual(decoded.value, value) && again.ok && isDeepStrictEqual(again.value, value);
     });
-    holds(t, property, 60);
+    await holds(t, property, 60);
   });
 
   // D4: a batch is read in place.
@@ -103,7 +103,7 @@ for (const type of WIRE_TYPES) {
       buffer.fill(0xff);
       return decoded.ok && isDeepStrictEqual(decoded.value, value);
     });
-    holds(t, property, 20);
+    await holds(t, property, 20);
   });
 
   t.test(`${type.name}: every truncation, refused or the encoding of another value`, async (t) => {
@@ -114,7 +114,7 @@ for (const type of WIRE_TYPES) {
       }
       return true;
     });
-    holds(t, property, 4);
+    await holds(t, property, 4);
   });
 
   t.test(`${type.name}: appended bytes, refused or the encoding of another value`, async (t) => {
@@ -122,7 +122,7 @@ for (const type of WIRE_TYPES) {
       const longer = concatBytes([bytes, tail]);
       return type.isFixedSize ? !type.decode(longer).ok : isOther(type, bytes, longer);
     });
-    holds(t, property, 60);
+    await holds(t, property, 60);
   });
 
   t.test(`${type.name}: any flipped bit, refused or the encoding of another value`, async (t) => {
@@ -134,7 +134,7 @@ for (const type of WIRE_TYPES) {
       }
       return true;
     });
-    holds(t, property, 3);
+    await holds(t, property, 3);
   });
 
   t.test(`${type.name}: four bytes overwritten as an offset, refused or canonical`, async (t) => {
@@ -145,7 +145,7 @@ for (const type of WIRE_TYPES) {
       if (bytes.length >= position + 4) new DataView(altered.buffer).setUint32(position, offset, true);
       return isRefusedOrCanonical(type, altered);
     });
-    holds(t, property, 150);
+    await holds(t, property, 150);
   });
 
   t.test(`${type.name}: head of one encoding and tail of another, refused or canonical`, async (t) => {
@@ -155,14 +155,14 @@ for (const type of WIRE_TYPES) {
         concatBytes([left.bytes.subarray(0, head % left.bytes.length), right.bytes.subarray(tail % right.bytes.length)]),
       ),
     );
-    holds(t, property, 60);
+    await holds(t, property, 60);
   });
 
   t.test(`${type.name}: noise behind the right first bytes, refused or canonical`, async (t) => {
     const property = fc.property(type.samples, fc.nat(4), fc.uint8Array({ maxLength: 400 }), ({ bytes }, kept, noise) =>
       isRefusedOrCanonical(type, concatBytes([bytes.subarray(0, kept), noise])),
     );
-    holds(t, property, 150);
+    await holds(t, property, 150);
   });
 
   t.test(`${type.name}: nothing and more than its bound, refused by name`, async (t) => {
@@ -173,7 +173,7 @@ for (const type of WIRE_TYPES) {
 
 for (const codec of CODECS) {
   t.test(`${codec.name}: any other version byte, unknownVersion`, async (t) => {
-    const [sample] = fc.sample(codec.samples, { numRuns: 1, seed: 1 });
+    const [sample] = await fc.sample(codec.samples, { numRuns: 1, seed: 1 });
     const reasons = new Set<string>();
     for (let version = 0; version < 256; version++) {
       const bytes = (sample as { bytes: Uint8Array }).bytes.slice();

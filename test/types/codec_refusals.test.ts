@@ -34,21 +34,21 @@ import { certificateCodec, signedVoteCodec, timeoutPayload } from "../../types/v
 import * as arbitraries from "../support/arbitraries.ts";
 
 /** One value of an arbitrary, always the same. */
-function sampleOf<T>(values: fc.Arbitrary<T>): T {
-  const [value] = fc.sample(values, { numRuns: 1, seed: 7 });
+async function sampleOf<T>(values: fc.Arbitrary<T>): Promise<T> {
+  const [value] = await fc.sample(values, { numRuns: 1, seed: 7 });
   return value as T;
 }
 
 const header = {
-  ...sampleOf(arbitraries.blockHeaders),
+  ...(await sampleOf(arbitraries.blockHeaders)),
   view: View.of(9),
   parentView: View.of(8),
   height: Height.of(5),
   executedHeight: Height.of(4),
   ...PLAIN_BLOCK,
 };
-const vote = sampleOf(arbitraries.signedVotes.filter(({ ballot }) => ballot.kind === "vote"));
-const quorum = sampleOf(arbitraries.certificates.filter(({ ballot }) => ballot.kind === "vote"));
+const vote = await sampleOf(arbitraries.signedVotes.filter(({ ballot }) => ballot.kind === "vote"));
+const quorum = await sampleOf(arbitraries.certificates.filter(({ ballot }) => ballot.kind === "vote"));
 const commit = { ...quorum, ballot: { ...quorum.ballot, kind: "commit" as const } };
 const timeout = { ...quorum, ballot: timeoutPayload(quorum.ballot.epoch, quorum.ballot.view) };
 const block: Block = {
@@ -61,10 +61,10 @@ const block: Block = {
 };
 const { transactions: _, ...unproposed } = block;
 const proposal = { ...unproposed, transactionHashes: [ZERO_HASH as string as TransactionHash] };
-const set = sampleOf(arbitraries.validatorSets);
-const genesis = sampleOf(arbitraries.firstGenesisFiles);
-const record = { ...sampleOf(arbitraries.safetyRecords), admittedBy: quorum };
-const payload = sampleOf(arbitraries.transactionPayloads);
+const set = await sampleOf(arbitraries.validatorSets);
+const genesis = await sampleOf(arbitraries.firstGenesisFiles);
+const record = { ...(await sampleOf(arbitraries.safetyRecords)), admittedBy: quorum };
+const payload = await sampleOf(arbitraries.transactionPayloads);
 
 interface Refusal<T> {
   readonly codec: Codec<T>;

@@ -62,11 +62,11 @@ t.test("sealedEnvelopeCodec: any envelope, each field at the offset of ENVELOPE_
       bytesEqual(bytes.subarray(ENVELOPE_AT.sealed), envelope.sealed)
     );
   });
-  holds(t, property, 100);
+  await holds(t, property, 100);
 });
 
 t.test("sealedEnvelopeCodec: a sealed part of another length than its size class, or a class beyond the last, refused", async (t) => {
-  const [envelope] = fc.sample(envelopes, { numRuns: 1, seed: 7 });
+  const [envelope] = await fc.sample(envelopes, { numRuns: 1, seed: 7 });
   if (envelope === undefined) {
     t.fail("a sample");
     return;
@@ -91,7 +91,7 @@ t.test("labelOf: the tag and the clear fields as encoded; neither hash, signatur
     const other = { ...envelope, sealedHash: "00".repeat(32), signature: new Uint8Array(64), sealed: new Uint8Array(1) };
     return label.length === LABEL_BYTES && bytesEqual(label, concatBytes([TAGS.label, clear])) && bytesEqual(label, labelOf(other));
   });
-  holds(t, property, 100);
+  await holds(t, property, 100);
 });
 
 t.test("labelOf, envelopeSigningBytes: any changed field changes both", async (t) => {
@@ -108,7 +108,7 @@ t.test("labelOf, envelopeSigningBytes: any changed field changes both", async (t
       bytesEqual(envelopeSigningBytes({ ...fields, sealedHash }), envelopeSigningBytes({ ...other, sealedHash })) === isSame
     );
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
   const signedHash = fc.property(envelopeFields, hashes<string>(), hashes<string>(), (fields, one, other) => {
     const bytes = envelopeSigningBytes({ ...fields, sealedHash: one });
     return (
@@ -116,7 +116,7 @@ t.test("labelOf, envelopeSigningBytes: any changed field changes both", async (t
       bytesEqual(bytes, envelopeSigningBytes({ ...fields, sealedHash: other })) === (one === other)
     );
   });
-  holds(t, signedHash, 50);
+  await holds(t, signedHash, 50);
 });
 
 t.test("feeClassOf: the bit length of the fee for each unit, as bigints compute it; never above FEE_CLASS_MAX", async (t) => {
@@ -124,7 +124,7 @@ t.test("feeClassOf: the bit length of the fee for each unit, as bigints compute 
     const perUnit = BigInt(fee) / BigInt(1 + gasLimit);
     return feeClassOf({ fee, gasLimit }) === (perUnit === 0n ? 0 : perUnit.toString(2).length);
   });
-  holds(t, property, 500);
+  await holds(t, property, 500);
   const table: readonly (readonly [number, number, number])[] = [
     [0, 0, 0],
     [1, 1, 0],
@@ -146,16 +146,14 @@ t.test("entryOf: what a list says of an envelope", async (t) => {
     const { expiryHeight, sizeClass } = fields;
     return entry.id === id && entry.expiryHeight === expiryHeight && entry.sizeClass === sizeClass && entry.feeClass === feeClassOf(fields);
   });
-  holds(t, property, 50);
+  await holds(t, property, 50);
 });
 
-const bundleOf = (count: number): SealedContent => {
-  const [operation] = fc.sample(operations, { numRuns: 1, seed: 3 });
-  return { operations: Array<Operation>(count).fill(operation as Operation) };
-};
+const [bundled] = await fc.sample(operations, { numRuns: 1, seed: 3 });
+const bundleOf = (count: number): SealedContent => ({ operations: Array<Operation>(count).fill(bundled as Operation) });
 
 t.test("encodeContent: the smallest size class that holds it, and back", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(contents, (content) => {
       const message = encodeContent(content);
@@ -180,9 +178,9 @@ t.test("decodeContent: any changed byte is no content or another one; rubbish ne
     const decoded = decodeContent(message);
     return decoded === undefined || JSON.stringify(decoded, text) !== JSON.stringify(content, text);
   });
-  holds(t, changed, 300);
+  await holds(t, changed, 300);
   const rubbish = fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) => decodeContent(bytes) === undefined);
-  holds(t, rubbish, 100);
+  await holds(t, rubbish, 100);
 });
 
 t.test(
@@ -203,7 +201,7 @@ t.test(
 );
 
 t.test("buildEnvelope: seals under the label, signs the hash of what was sealed, for a bundle and for a raw message", async (t) => {
-  const [fields] = fc.sample(envelopeFields, { numRuns: 1, seed: 5 });
+  const [fields] = await fc.sample(envelopeFields, { numRuns: 1, seed: 5 });
   if (fields === undefined) {
     t.fail("a sample");
     return;

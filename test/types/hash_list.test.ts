@@ -17,7 +17,7 @@ const nearHash = fc
 const hashes = fc.array(fc.oneof(nearHash, fc.stringMatching(/^[0-9a-f]{64}$/)), { maxLength: 150, size: "max" });
 
 t.test("hexWordAt: the number that eight digits spell", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(fc.integer(), (word) => hexWordAt(`ff${(word >>> 0).toString(16).padStart(8, "0")}ff`, 2) === word),
     200,
@@ -26,7 +26,7 @@ t.test("hexWordAt: the number that eight digits spell", async (t) => {
 
 t.test("Y5: a HashList finds exactly what was added, at its first place, while it grows and after it was cleared", async (t) => {
   const list = new HashList<string>();
-  holds(
+  await holds(
     t,
     fc.property(hashes, hashes, (added, others) => {
       list.clear();
@@ -58,7 +58,7 @@ t.test("Y5: text of another length is in no list, and cannot be added", async (t
 });
 
 t.test("createRecentHashes: remembers and forgets as createRecentSet does", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(fc.integer({ min: 1, max: 40 }), hashes, (countMax, added) => {
       const [recent, model] = [createRecentHashes<string>(countMax), createRecentSet<string>(countMax)];
@@ -72,7 +72,7 @@ t.test("createRecentHashes: remembers and forgets as createRecentSet does", asyn
 });
 
 t.test("SP6: a column of hashes reads and searches like their array", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(hashes, hashes, fc.integer({ min: -9, max: 9 }), (given, sought, start) => {
       const column = new HashColumn(columnOf(given as TransactionHash[]).bytes);
@@ -89,7 +89,7 @@ t.test("SP6: a column of hashes reads and searches like their array", async (t) 
 
 t.test("Y5: HashMap is a Map that forgets its oldest entry, by text and by column", async (t) => {
   const steps = fc.array(fc.record({ hash: nearHash, isSet: fc.boolean(), isInPlace: fc.boolean() }), { maxLength: 300, size: "max" });
-  holds(
+  await holds(
     t,
     fc.property(steps, fc.integer({ min: 1, max: 60 }), (list, countMax) => {
       const map = new HashMap<number>(countMax);

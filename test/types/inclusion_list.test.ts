@@ -145,7 +145,7 @@ t.test("listsFromSsz: any value that it takes, listsToSsz gives exactly that val
     taken++;
     return bytesEqual(listsType.serialize(listsToSsz(decoded)), listsType.serialize(value));
   });
-  holds(t, property, 2_000);
+  await holds(t, property, 2_000);
   t.ok(taken > 20, `${taken} values were taken`);
 });
 
@@ -235,5 +235,5 @@ t.test("listsRootOf: no lists, ZERO_HASH; otherwise another root for any other l
     );
     return listsRootOf(resigned) !== listsRootOf(left);
   });
-  holds(t, property, 100);
+  await holds(t, property, 100);
 });

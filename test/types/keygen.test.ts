@@ -112,5 +112,5 @@ t.test("keygenSigningBytes: any two messages, the same bytes exactly when they a
     const isSame = bytesEqual(keygenMessageCodec.encode(left), keygenMessageCodec.encode(right));
     return bytesEqual(keygenSigningBytes(domain, left), keygenSigningBytes(domain, right)) === isSame;
   });
-  holds(t, property, 100);
+  await holds(t, property, 100);
 });

@@ -28,7 +28,7 @@ t.test("partsIn: any byte changed or the end cut, reads nothing that the codec d
     read++;
     return JSON.stringify(syncResponseCodec.decode(bytes)) === JSON.stringify({ ok: true, value: { type: "parts", parts: found } });
   };
-  fc.assert(fc.property(parts, fc.nat(), fc.nat(40), fc.nat(3), isAlike), { numRuns: 2_000 });
+  await fc.assert(fc.property(parts, fc.nat(), fc.nat(40), fc.nat(3), isAlike), { numRuns: 2_000 });
   t.ok(read > 100, `${read} were read`);
 });
 
@@ -38,5 +38,5 @@ t.test("encodeResponseInPlace: any pages or none, the bytes of the codec with th
     const isEqual = bytesEqual(concatBytes(pieces), syncResponseCodec.encode({ type: "parts", parts: pages }));
     return isEqual && pages.every((page) => pieces.includes(page));
   };
-  holds(t, fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 64 }), isAlike), 100);
+  await holds(t, fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 64 }), isAlike), 100);
 });

@@ -43,5 +43,5 @@ t.test("SP7: runs of shared outcomes give the receipts, log entry, history pairs
     deepStrictEqual(receiptPairs(column), receiptPairs(objects));
     deepStrictEqual(countsOf(column), countsOf(objects));
   });
-  holds(t, property, 60);
+  await holds(t, property, 60);
 });

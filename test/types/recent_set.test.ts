@@ -16,7 +16,7 @@ t.test("createRecentSet: remembers the last values and forgets what is twice as 
 });
 
 t.test("createRecentSet: holds the last countMax distinct values, whatever comes", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(fc.integer({ min: 1, max: 8 }), fc.array(fc.nat(20), { maxLength: 60 }), (countMax, values) => {
       const recent = createRecentSet<number>(countMax);

@@ -51,7 +51,7 @@ t.test("voteSigningBytes: any two vote payloads, the same 136 bytes exactly when
       left.kind === right.kind && left.view === right.view && left.height === right.height && left.blockHash === right.blockHash;
     return first.length === 136 && bytesEqual(first, second) === isSame;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("proposalSigningBytes: R13, another view, block or domain, other bytes; never a vote payload's", async (t) => {
@@ -68,7 +68,7 @@ t.test("proposalSigningBytes: R13, another view, block or domain, other bytes; n
 });
 
 t.test("transactionSigningBytes: the tag in front of the payload", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(fc.uint8Array({ maxLength: 50 }), (payload) =>
       bytesEqual(transactionSigningBytes(payload), concatBytes([TAGS.transaction, payload])),

@@ -12,20 +12,20 @@ import { timeoutPayload } from "../../types/votes/vote.ts";
 import * as arbitraries from "../support/arbitraries.ts";
 
 /** One value of an arbitrary, always the same. */
-function sampleOf<T>(values: fc.Arbitrary<T>): T {
-  const [value] = fc.sample(values, { numRuns: 1, seed: 7 });
+async function sampleOf<T>(values: fc.Arbitrary<T>): Promise<T> {
+  const [value] = await fc.sample(values, { numRuns: 1, seed: 7 });
   return value as T;
 }
 
 const header = {
-  ...sampleOf(arbitraries.blockHeaders),
+  ...(await sampleOf(arbitraries.blockHeaders)),
   view: View.of(9),
   parentView: View.of(8),
   height: Height.of(5),
   executedHeight: Height.of(4),
   ...PLAIN_BLOCK,
 };
-const quorum = sampleOf(arbitraries.certificates.filter(({ ballot }) => ballot.kind === "vote"));
+const quorum = await sampleOf(arbitraries.certificates.filter(({ ballot }) => ballot.kind === "vote"));
 const commit = { ...quorum, ballot: { ...quorum.ballot, kind: "commit" as const } };
 const timeout = { ...quorum, ballot: timeoutPayload(quorum.ballot.epoch, quorum.ballot.view) };
 const block: Block = {

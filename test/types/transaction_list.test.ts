@@ -22,7 +22,7 @@ const isReadAlike = (bytes: Uint8Array): boolean => textOf(transactionBatchCodec
 
 t.test("Y3: transactionBatchCodec: whole, changed or cut, a list gets the library's verdict", async (t) => {
   const lists = fc.array(fc.uint8Array({ maxLength: 6 }), { maxLength: 5 });
-  holds(
+  await holds(
     t,
     fc.property(lists, fc.nat(), fc.nat(48), (transactions, place, byte) => {
       const bytes = library.encode(transactions);
@@ -47,7 +47,7 @@ t.test("Y3: transactionBatchCodec: a transaction keeps a slab or its own bytes, 
 });
 
 t.test("Y3: createSlabs: arrays of any lengths never overlap", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(fc.array(fc.nat(SLAB_BYTES + 1), { maxLength: 12 }), (lengths) => {
       const take = createSlabs();

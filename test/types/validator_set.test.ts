@@ -29,7 +29,7 @@ t.test("isQuorum: any weights up to the largest total, the response of exact ari
     });
   });
   const property = fc.property(cases, ({ total, weight }) => isQuorum(weight, total) === 3n * BigInt(weight) > 2n * BigInt(total));
-  holds(t, property, 2_000);
+  await holds(t, property, 2_000);
 });
 
 t.test("isQuorum: equal weights, the known sizes, and two quorums share more than a third", async (t) => {
@@ -56,7 +56,7 @@ t.test("Signers: any set of validators, listed in order, each bit where the layo
     const bits = signers.reduce((count, byte) => count + byte.toString(2).replaceAll("0", "").length, 0);
     return signers.length === SIGNERS_BYTES && hasAll && bits === list.length && Signers.indices(signers).join() === sorted.join();
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("Signers.with: the original stays as it was; the same validator twice changes nothing", async (t) => {
@@ -76,7 +76,7 @@ t.test("Signers.areWithin: a bit beyond the set, false", async (t) => {
     const highest = Math.max(-1, ...list);
     return Signers.areWithin(Signers.of(list), count) === highest < count;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("weightOfSigners: any subset, the sum of its members' weights; bits beyond the set weigh nothing", async (t) => {
@@ -84,7 +84,7 @@ t.test("weightOfSigners: any subset, the sum of its members' weights; bits beyon
     const expected = list.reduce((sum, index) => sum + BigInt(set.validators[index]?.weight ?? 0), 0n);
     return BigInt(weightOfSigners(set, Signers.of(list))) === expected;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("totalWeightOf: the largest set, exact; none or one too many members, assertion", async (t) => {

@@ -75,7 +75,7 @@ t.test("encodeMarketOperation: every operation is read back as it was, whatever 
     const decoded = decodeMarketOperation({ ...encoded, flags: isLinked ? 1 : 0 });
     return encoded.kind === MARKET_OPERATION_KINDS[kind] && isDeepStrictEqual(decoded, operation);
   });
-  holds(t, property, 500);
+  await holds(t, property, 500);
   t.equal(seen.size, Object.keys(MARKET_OPERATION_KINDS).length, "all kinds were drawn");
 });
 
@@ -123,7 +123,7 @@ t.test("decodeMarketEvents: every event is read back as it was, in order", async
     const bytes = Buffer.concat(list.map(encodeMarketEvent));
     return isDeepStrictEqual(decodeMarketEvents(bytes), list);
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
   t.equal(decodeMarketEvents(new Uint8Array(MARKET_EVENT_BYTES)), undefined, "no event has type 0");
   t.equal(decodeMarketEvents(new Uint8Array(63)), undefined);
 });
@@ -133,6 +133,6 @@ t.test("quoteOrderId: market, layer and side are read back; ids that users choos
     const id = quoteOrderId(quote as Parameters<typeof quoteOrderId>[0]);
     return Number.isSafeInteger(id) && isDeepStrictEqual(quoteOfOrderId(id), quote);
   });
-  holds(t, property, 100);
+  await holds(t, property, 100);
   t.equal(quoteOfOrderId(2 ** 52 - 1), undefined);
 });

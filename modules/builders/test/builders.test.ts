@@ -359,7 +359,7 @@ t.test("L1 L5 L17 L18 L19 L20: random blocks, some built: receipts, roots, build
       if (difference !== undefined) throw new Error(`differs from the model: ${difference}`);
     }
   });
-  holds(t, property, 120);
+  await holds(t, property, 120);
   const unseen = Object.entries(OP).filter(([name, code]) => /builder|bond|endpoint/i.test(name) && !seen.has(code));
   t.comment(`codes of builders that chance did not produce: ${unseen.map(([name]) => name).join(", ") || "none"}`);
 });
@@ -381,7 +381,7 @@ t.test("L12 L17: restore, random built blocks before and after: same root, same 
     const { stateRoot } = twin.execute({ height: fixture.ledger.height, rules: FIRST_RULES, timeMs, transactions: [], opened: [], built });
     if (stateRoot !== fixture.ledger.root) throw new Error("restored ledger went elsewhere");
   });
-  holds(t, property, 40);
+  await holds(t, property, 40);
 });
 
 function terms(ledger: LedgerFixture["ledger"], id: AccountId): unknown {

@@ -77,7 +77,7 @@ t.test("SQ2, SQ4, SQ5: drawn and damaged bundles have the results and the root o
   const damage = fc.option(fc.tuple(fc.nat(), fc.nat(255)), { freq: 2 });
   const [real, other] = [openChain(), openChain(model)];
   const results = new Set();
-  const draws = fc.sample(fc.tuple(fc.array(drawn, { minLength: 1, maxLength: 4 }), damage, fc.constantFrom("ada", "bob")), {
+  const draws = await fc.sample(fc.tuple(fc.array(drawn, { minLength: 1, maxLength: 4 }), damage, fc.constantFrom("ada", "bob")), {
     seed: 14,
     numRuns: 300,
   });

@@ -57,7 +57,7 @@ t.test("SY1, SY2, SY3: any sequence of namings has the results and the table of 
     const table = JSON.stringify([...names].sort().map(([asset, symbol]) => [asset, symbol, asset]));
     return twin.restore(fixture.ledger.snapshot()) && [fixture.ledger, twin].every((ledger) => JSON.stringify(namesIn(ledger)) === table);
   });
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 15, endOnFailure: true }));
+  await t.resolves(fc.assert(property, { numRuns: 15, endOnFailure: true }));
   t.equal(seen.size, 5, "every result occurred");
 });
 

@@ -69,7 +69,7 @@ t.test("HC4, HC5: the verdict is that of a search through all orders, and no cal
       const isShortest = hasOrder(model, history, before) && calls.every((call) => hasOrder(model, history, without(call)));
       return !hasOrder(model, history, ok) && !hasOrder(model, history, calls) && isShortest;
     };
-    fc.assert(fc.property(fc.array(row, { minLength: 2, maxLength: 8, size: "max" }), agrees), { numRuns: 1_500 });
+    await fc.assert(fc.property(fc.array(row, { minLength: 2, maxLength: 8, size: "max" }), agrees), { numRuns: 1_500 });
     t.ok(counts.held > 200 && counts.violated > 200, JSON.stringify(counts));
   }
 });

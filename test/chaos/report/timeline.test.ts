@@ -122,7 +122,7 @@ t.test("buildTimeline: a long run, bounded; kept views are whole, and what is ne
 
 t.test("createSampler: any items, at most twice the bound, by the stated rule", async (t) => {
   const item = fc.record({ key: fc.nat(50), atUs: fc.nat(1_000) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(item, { maxLength: 300 }), fc.integer({ min: 4, max: 40 }), (items, itemsMax) => {
       const sampler = createSampler<{ key: number; atUs: number }>({ itemsMax, pinnedUs: [100, 200] });
       for (const each of items) sampler.add(each, each);

@@ -35,11 +35,11 @@ t.test("expandSeed: any seed, the schema accepts the scenario unchanged", async 
     const parsed = parseScenario(scenario);
     return parsed.ok && JSON.stringify(sorted(parsed.scenario)) === JSON.stringify(sorted(scenario)) && scenario.expect === "pass";
   });
-  holds(t, property, 500);
+  await holds(t, property, 500);
 });
 
 t.test("expandSeed: one seed twice, the same scenario; other seeds, others", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(seeds, (seed) => {
       const [first, second] = [expandSeed(seed), expandSeed(seed)];
@@ -196,7 +196,7 @@ t.test("writeScenario: scenarios of seeds, readScenario gives them back; as JSON
       JSON.stringify(sorted(fromJson.scenario)) === expected
     );
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 /** Objects with their keys in order, for comparison as text. */

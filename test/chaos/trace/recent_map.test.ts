@@ -9,7 +9,7 @@ import { holds } from "../../support/property.ts";
 const acts = fc.array(fc.record({ act: fc.constantFrom("set", "set", "get", "delete"), key: fc.nat(12) }), { maxLength: 80, size: "max" });
 
 t.test("RecentMap: holds the latest value of the last keys used, nothing deleted, and at most twice its bound", async (t) => {
-  holds(
+  await holds(
     t,
     fc.property(fc.integer({ min: 1, max: 5 }), acts, (countMax, all) => {
       const recent = new RecentMap<number, number>(countMax);

@@ -44,7 +44,7 @@ t.test("encodeTransaction, readTransaction: random transactions, the codec's byt
     if (!bytesEqual(messageOf(bytes), message)) throw new Error("message of the bytes");
     t.same(readTransaction(bytes), { payload, signature });
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("readTransaction: bytes changed, cut or prolonged, taken exactly when the codec takes them", async (t) => {
@@ -68,6 +68,6 @@ t.test("readTransaction: bytes changed, cut or prolonged, taken exactly when the
       t.same(read, decoded.value);
     }
   });
-  holds(t, property, 400);
+  await holds(t, property, 400);
   t.ok(taken > 50, `${taken} of the changed encodings were transactions again`);
 });

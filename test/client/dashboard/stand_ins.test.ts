@@ -11,7 +11,7 @@ const key = fc.nat(9);
 const acts = fc.array(fc.record({ act: fc.constantFrom("get", "set", "set", "peek", "has", "delete"), key }), { maxLength: 60 });
 
 t.test("LRUCache of the page: the same entries in the same order after any calls", async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(acts, (calls) => {
       const [first, second] = [
         new LRUCache<number, number>({ maxSize: 4, sizeCalculation: () => 1 }),

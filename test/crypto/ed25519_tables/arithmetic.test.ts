@@ -65,7 +65,7 @@ t.test("C4: addEntry and subtractEntry: a, b and c at their largest beside Z at 
 t.test("C4: addEntry and subtractEntry: any limbs up to their bounds, the results of bigint", async (t) => {
   const limb = (bound: number) => fc.oneof(fc.integer({ min: -bound, max: bound }), fc.constantFrom(0, 1, -1, bound, -bound));
   const elements = MAGNITUDES.map((magnitude) => fc.tuple(...limbsOf((at) => limb(boundOf(magnitude, at)))));
-  holds(t, fc.property(fc.tuple(...elements), isAdditionRight), 300);
+  await holds(t, fc.property(fc.tuple(...elements), isAdditionRight), 300);
 });
 
 // Beside the real arithmetic, each address keeps the largest magnitude that any input could give it. So the bounds hold for all runs.

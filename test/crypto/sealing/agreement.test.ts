@@ -67,7 +67,7 @@ t.test("SealingBackend: any inputs, libsodium and noble make the same bytes and 
       t.strictSame(bytesOfSuite(sodium.suite, { label, message, randomness }), bytesOfSuite(noble.suite, { label, message, randomness }));
     },
   );
-  holds(t, inputs, 3);
+  await holds(t, inputs, 3);
 });
 
 t.test("SealingBackend: what one implementation made, the other checks, opens and validates", async (t) => {

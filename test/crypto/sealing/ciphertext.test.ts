@@ -76,21 +76,26 @@ t.test("seal: any message and label, checked, opened alike by every t-subset in 
         );
       },
     );
-    holds(t, inputs, runsOf(tested));
+    await holds(t, inputs, runsOf(tested));
   }
 });
 
 t.test("combine: up to 16 validators on the double, any t-subset gives the seed", async (t) => {
-  const inputs = fc.property(fc.integer({ min: 1, max: 16 }), fc.infiniteStream(fc.nat()), bytesOf(64), (count, order, randomness) => {
-    const { suite } = fast;
-    const key = freshKey(suite, count);
-    const sealed = suite.seal({ publicKey: key.publicKey, label: LABEL, message: MESSAGE, randomness });
-    const drawn = sharesOf(suite, key, sealed).map((share) => ({ share, at: order.next().value as number }));
-    const shares = drawn.sort((left, right) => left.at - right.at).map(({ share }) => share);
-    const seed = suite.combine({ shares: shares.slice(0, key.threshold), label: LABEL, sealed });
-    return seed !== undefined && bytesEqual(seed, randomness.subarray(0, 32));
-  });
-  holds(t, inputs, 150);
+  const inputs = fc.property(
+    fc.integer({ min: 1, max: 16 }),
+    fc.iterator(fc.nat(), { minLength: Infinity }),
+    bytesOf(64),
+    (count, order, randomness) => {
+      const { suite } = fast;
+      const key = freshKey(suite, count);
+      const sealed = suite.seal({ publicKey: key.publicKey, label: LABEL, message: MESSAGE, randomness });
+      const drawn = sharesOf(suite, key, sealed).map((share) => ({ share, at: order.next().value as number }));
+      const shares = drawn.sort((left, right) => left.at - right.at).map(({ share }) => share);
+      const seed = suite.combine({ shares: shares.slice(0, key.threshold), label: LABEL, sealed });
+      return seed !== undefined && bytesEqual(seed, randomness.subarray(0, 32));
+    },
+  );
+  await holds(t, inputs, 150);
 });
 
 t.test(
@@ -113,7 +118,7 @@ t.test(
           suite.isSeedOf({ ...given, seed }) === (lie === "wrongBody")
         );
       });
-      holds(t, lies, runsOf(tested));
+      await holds(t, lies, runsOf(tested));
     }
   },
 );
@@ -219,7 +224,7 @@ t.test("combine: t − 1 shares, or one share that is not right, never a seed th
       const fewer = [1, 2].flatMap((size) => subsets(shares, size));
       return openedWith(tested, given, replaced) === "badSeed" && fewer.every((subset) => openedWith(tested, given, subset) === "badSeed");
     });
-    holds(t, inputs, runsOf(tested));
+    await holds(t, inputs, runsOf(tested));
   }
 });
 
@@ -309,7 +314,7 @@ t.test("dispute: any set of bad shares, the proofs find exactly those; a batch h
       });
       return toHex(Uint8Array.from(found)) === toHex(Uint8Array.from(bad));
     });
-    holds(t, inputs, runsOf(tested) === 300 ? 60 : runsOf(tested));
+    await holds(t, inputs, runsOf(tested) === 300 ? 60 : runsOf(tested));
   }
 });
 

@@ -50,7 +50,7 @@ t.test("C4: the field: any limbs up to the bound, the results of bigint", async 
   const limb = (size: number) =>
     fc.oneof(fc.integer({ min: -reach * size, max: reach * size }), fc.constantFrom(0, 1, -1, size - 1, reach * size, -reach * size));
   const element = fc.tuple(...limbsOf(sizeOf).map(limb));
-  holds(t, fc.property(element, element, isFieldRight), 1_000);
+  await holds(t, fc.property(element, element, isFieldRight), 1_000);
   const [highest, lowest] = [limbsOf((at) => reach * sizeOf(at)), limbsOf((at) => -reach * sizeOf(at))];
   t.ok(isFieldRight(highest, highest) && isFieldRight(highest, lowest) && isFieldRight(lowest, lowest), "the largest columns");
 });
@@ -126,7 +126,7 @@ t.test("SP15: public arithmetic: any points and scalars, the bytes of libsodium"
   const inputs = fc.property(fc.tuple(bytesOf(64), bytesOf(64)), fc.tuple(scalar, scalar), (hashes, values) => {
     return resultsOf(splitGroup, hashes, values).join() === resultsOf(sodiumGroup, hashes, values).join();
   });
-  holds(t, inputs, 40);
+  await holds(t, inputs, 40);
 });
 
 t.test("SP15: fixed points: more of them than tables, in turn, the bytes of libsodium", async (t) => {
@@ -156,7 +156,7 @@ t.test("SP15: parsePoint: edge encodings and any bytes, the result of libsodium,
     [],
   );
   const even = fc.bigInt({ min: 0n, max: P / 2n }).map((half) => littleEndian(2n * half));
-  holds(t, fc.property(fc.oneof(bytesOf(32), even), isAlike), 600);
+  await holds(t, fc.property(fc.oneof(bytesOf(32), even), isAlike), 600);
 });
 
 t.test("SP15: check and isSeedOf: under keys in turn, and with a field zeroed or changed, the result of libsodium", async (t) => {

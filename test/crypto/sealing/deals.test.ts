@@ -186,7 +186,7 @@ t.test("resharing: to more, fewer or other validators, Y stays, old sealed parts
 
 t.test("fresh key: any size, any qualified dealers in any order, all get the same key and working shares", async (t) => {
   const { suite } = fast;
-  const inputs = fc.property(fc.integer({ min: 1, max: 10 }), fc.infiniteStream(fc.nat()), (count, order) => {
+  const inputs = fc.property(fc.integer({ min: 1, max: 10 }), fc.iterator(fc.nat(), { minLength: Infinity }), (count, order) => {
     const threshold = count - Math.floor((count - 1) / 3);
     const recipients = recipientsOf(suite, count, 3);
     const drawn = indices(count).map((dealer) => ({ dealer, at: order.next().value as number }));
@@ -202,7 +202,7 @@ t.test("fresh key: any size, any qualified dealers in any order, all get the sam
       key.secretShares.every((secret, at) => toHex(suite.publicKeyOf(secret)) === toHex(key.shareKeys[at] as Uint8Array))
     );
   });
-  holds(t, inputs, 80);
+  await holds(t, inputs, 80);
 });
 
 t.test("bytes from outside: any deal and disclosure, validated without a throw", async (t) => {
@@ -227,7 +227,7 @@ t.test("bytes from outside: any deal and disclosure, validated without a throw",
       return result === "invalid" && !isWellFormed && suite.receiveShare({ deal, ...of }) === undefined;
     },
   );
-  holds(t, inputs, 300);
+  await holds(t, inputs, 300);
 });
 
 t.test("keyIdOf: any field changed, another name", async (t) => {

@@ -109,7 +109,7 @@ t.test("Group: any inputs, libsodium and noble compute the same bytes", async (t
     t.strictSame(sodium.everything(left, right, small), noble.everything(left, right, small));
     t.strictSame(sodium.everything(left, right, small), split.everything(left, right, small));
   });
-  holds(t, inputs, 8);
+  await holds(t, inputs, 8);
 });
 
 t.test("Group: every evaluation point, multiplySmall is multiplication", async (t) => {
@@ -127,7 +127,7 @@ t.test("Group: any inputs, the laws of a group of prime order", async (t) => {
     const inputs = fc.property(bytesOf(64), bytesOf(64), fc.integer({ min: 1, max: 128 }), (left, right, small) =>
       group.laws(left, right, small).every(([value, expected]) => value === expected),
     );
-    holds(t, inputs, group === fast ? 500 : 6);
+    await holds(t, inputs, group === fast ? 500 : 6);
   }
 });
 
@@ -147,7 +147,7 @@ t.test(
   "parsePoint: any bytes, both real groups check alike; no group takes the identity, a wrong length or a flipped high byte",
   async (t) => {
     const results = fc.property(bytesOf(32), (bytes) => sodium.isPoint(bytes) === noble.isPoint(bytes));
-    holds(t, results, 60);
+    await holds(t, results, 60);
     for (const group of all) {
       for (const length of [0, 31, 32, 33]) t.equal(group.isPoint(new Uint8Array(length)), false, `${group.name}: ${length} zero bytes`);
       const point = fromHex(group.base(5));
@@ -168,7 +168,7 @@ t.test("hash and cipher: any text, libsodium and noble alike; the cipher opens w
     const outputs = [noble.encrypt({ key, associated, text }), sodium.decrypt({ key, associated, text: closed })];
     return sodium.hash(text) === noble.hash(text) && toHex(outputs[0] ?? key) === toHex(closed) && toHex(outputs[1] ?? key) === toHex(text);
   });
-  holds(t, texts, 30);
+  await holds(t, texts, 30);
   for (const group of all) {
     const given = { key: counting(32, 1), associated: counting(20, 2), text: counting(50, 3) };
     const closed = group.encrypt(given);

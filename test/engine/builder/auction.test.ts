@@ -273,7 +273,7 @@ t.test("B9: best under random bids: as over a plain list, in any order of arriva
       return true;
     },
   );
-  holds(t, property, 150);
+  await holds(t, property, 150);
 });
 
 t.test("offer under random use: count and bytes stay within their bounds and never drift", async (t) => {
@@ -313,5 +313,5 @@ t.test("offer under random use: count and bytes stay within their bounds and nev
     auction.advance({ height: Height.of(4) });
     return auction.count === 0 && auction.bytes === 0;
   });
-  holds(t, property, 150);
+  await holds(t, property, 150);
 });

@@ -342,5 +342,5 @@ t.test("P1: under random use: count, bytes and searchers stay within bounds and 
     pool.advance({ height: Height.of(1_000) });
     return pool.count === 0 && pool.bytes === 0 && ids.every((id) => ["included", "notIncluded"].includes(pool.statusOf(id)?.type ?? ""));
   });
-  holds(t, property, 150);
+  await holds(t, property, 150);
 });

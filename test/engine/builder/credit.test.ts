@@ -105,5 +105,5 @@ t.test("B9: a builder that promises what it likes: wins few blocks for which it 
     }
     return won <= 1n + BigInt(CREDIT_BLOCKS) + (CREDIT_FACTOR * spent) / price;
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });

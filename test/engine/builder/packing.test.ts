@@ -306,7 +306,7 @@ t.test(
         isFrom(packed, open)
       );
     });
-    holds(t, property, 400);
+    await holds(t, property, 400);
   },
 );
 

@@ -169,6 +169,6 @@ t.test(
         return raised === packed.gain + funding && areGroupsIncluded && arePaid && packed.tail.length <= transactionsMax;
       },
     );
-    holds(t, property, 120);
+    await holds(t, property, 120);
   },
 );

@@ -61,7 +61,7 @@ for (const strategy of Object.values<Strategy>(STRATEGIES)) {
         const isWithin = value >= 1n && value <= given.spendable && value <= given.gain && value > (given.previous?.value ?? 0n);
         return isWithin && richer !== undefined && richer >= value;
       });
-      holds(t, property, 300);
+      await holds(t, property, 300);
     },
   );
 }

@@ -64,7 +64,7 @@ t.test("SP3: a ring stays small while its batches become final, and tiny transac
 t.test("D8, SP3, SP4: whatever comes and goes, what waits keeps its bytes, and an author evicts only its own", async (t) => {
   const sizes = fc.array(fc.constantFrom(1, 700, 30_000), { maxLength: 3 });
   const steps = fc.array(fc.record({ author: fc.nat(2), sizes, removed: fc.nat(120) }), { maxLength: 80, size: "max" });
-  holds(
+  await holds(
     t,
     fc.property(steps, (list) => {
       const { batches, bring, dropped } = createBatches({ countMax: 40, bytesMax: 600_000 });

@@ -232,7 +232,7 @@ t.test("M1 M2 M3 M4 M5: random use: codes, content, order and totals equal those
     }
     return true;
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });
 
 t.test("M4: 50,000 transactions of 1,000 senders: one walk over what is selected, and the pool empties completely", async (t) => {

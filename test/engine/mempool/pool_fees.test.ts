@@ -225,6 +225,6 @@ t.test("M5 M6: random use: who gets in, what is promised and who gives way, as a
     return true;
   }
 
-  holds(t, property, 400);
+  await holds(t, property, 400);
   t.ok(seen.evictions > 0 && seen.outbid > 0 && seen.demoted > 0, `all of it happened: ${JSON.stringify(seen)}`);
 });

@@ -250,8 +250,7 @@ t.test("SEALED_REFUSALS: each says what to do, under its own code", async (t) =>
 });
 
 type Step =
-  | { readonly type: "add"; readonly shape: Shape }
-  | { readonly type: "remove" | "expire" | "recheck" | "dropKey"; readonly value: number };
+  { readonly type: "add"; readonly shape: Shape } | { readonly type: "remove" | "expire" | "recheck" | "dropKey"; readonly value: number };
 
 const WHO = ["alice", "bob", "carol", "dave"];
 const steps: fc.Arbitrary<readonly Step[]> = fc.array(
@@ -316,7 +315,7 @@ t.test(
       without(pool.expire(Height.of(1_000)));
       return held.length === 0 && pool.count === 0 && pool.bytes === 0 && WHO.every((who) => pool.promisedBy(who) === 0n);
     });
-    holds(t, property, 200);
+    await holds(t, property, 200);
   },
 );
 

@@ -76,7 +76,7 @@ t.test("N1: keeper: whatever comes in and however views go by, never more than o
     keeper.advance(View.of(view + LIST_VIEWS_AHEAD + 1));
     return keeper.count === 0;
   });
-  holds(t, property, 50);
+  await holds(t, property, 50);
   const keeper = keeperOf(0);
   t.throws(() => keeper.advance(View.of(9)), AssertionError);
 });

@@ -232,7 +232,7 @@ t.test(
       if ([...along.values()].some((height) => height === chain.length - LISTED_BLOCKS_MAX + 1)) clamped++;
       return JSON.stringify([...along]) === JSON.stringify([...again]);
     });
-    holds(t, property, 60);
+    await holds(t, property, 60);
     t.ok(clamped > 0, `${clamped} chains had an age at its bound`);
   },
 );

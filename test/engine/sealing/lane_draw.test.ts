@@ -124,7 +124,7 @@ t.test(
       });
       if (next.lane.some(({ id }) => id === idOf(99))) throw new Error("a newcomer came before what was left over");
     });
-    holds(t, property, 30);
+    await holds(t, property, 30);
     const prng = createPrng(3);
     let smallest = 0;
     for (let round = 0; round < 400; round++) {

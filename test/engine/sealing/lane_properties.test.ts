@@ -130,11 +130,11 @@ t.test("orderSealedLane: any lists, the lane that the plain statement of its rul
     const capacity = { count, bytes };
     return JSON.stringify(laneOrderOf(fixture, { capacity }).lane) === JSON.stringify(plainLane(fixture, capacity));
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });
 
 t.test("orderSealedLane: lists and entries in any order, the same lane and leftovers", async (t) => {
-  const property = fc.property(fixtures, fc.nat(5), fc.infiniteStream(fc.nat()), (fixture, count, luck) => {
+  const property = fc.property(fixtures, fc.nat(5), fc.iterator(fc.nat(), { minLength: Infinity }), (fixture, count, luck) => {
     const shuffled = <T>(items: readonly T[]): T[] => {
       const keyed = items.map((item) => ({ item, key: luck.next().value as number }));
       return keyed.sort((one, other) => one.key - other.key).map(({ item }) => item);
@@ -145,7 +145,7 @@ t.test("orderSealedLane: lists and entries in any order, the same lane and lefto
     const again = laneOrderOf(fixture, { capacity, lists });
     return JSON.stringify([given.lane, [...given.leftovers]]) === JSON.stringify([again.lane, [...again.leftovers]]);
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("orderSealedLane: inclusion, what every honest list names is in the lane while there is room, whatever f lists say", async (t) => {
@@ -159,7 +159,7 @@ t.test("orderSealedLane: inclusion, what every honest list names is in the lane 
         lane.some((each) => isSameEntry(each, transaction)),
     );
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });
 
 t.test("orderSealedLane: inclusion, at full capacity it is passed only by what ranks before it and an honest list names", async (t) => {
@@ -173,7 +173,7 @@ t.test("orderSealedLane: inclusion, at full capacity it is passed only by what r
       return lane.length === count && isOutranked;
     });
   });
-  holds(t, property, 300);
+  await holds(t, property, 300);
 });
 
 t.test(
@@ -190,6 +190,6 @@ t.test(
         return before.every((earlier) => honestCountOf(fixture, earlier) > 0 && (!isOwed(earlier) || earlier.feeClass >= each.feeClass));
       });
     });
-    holds(t, property, 300);
+    await holds(t, property, 300);
   },
 );

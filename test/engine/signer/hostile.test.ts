@@ -202,6 +202,6 @@ t.test("RS2, RS3, RS4, RS6: whatever hostile nodes ask for, no two released sign
     const run = new Run(seed);
     for (let step = 0; step < 400; step++) run.act();
   });
-  holds(t, property, 60);
+  await holds(t, property, 60);
   for (const [name, count] of Object.entries(totals)) t.ok(count > 100, `${name}: ${count}`);
 });

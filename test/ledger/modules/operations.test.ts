@@ -43,9 +43,9 @@ const raw = (module: number, number: number, payload: ArrayLike<number>): Operat
 const changed = (slots: readonly Operation[], index: number, fields: Partial<Operation>): Operation[] =>
   slots.with(index, { ...slots.at(index), ...fields });
 
-t.test("MK1: every payload comes back from its slots, which are as few as its length allows", (t) => {
+t.test("MK1: every payload comes back from its slots, which are as few as its length allows", async (t) => {
   t.same([0, 50, 51, 102, 103, LONG_PAYLOAD_BYTES_MAX].map(slotCountOf), [1, 1, 2, 2, 3, 1_024]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400, size: "max" }), fc.nat(255), fc.nat(255), (payload, module, number) => {
       const long = { module, operation: number, payload };
       const slots = encodeLongOperation(long);
@@ -57,7 +57,6 @@ t.test("MK1: every payload comes back from its slots, which are as few as its le
       return JSON.stringify(runs) === JSON.stringify(expected) && slots.every(({ reference }) => reference === 0);
     }),
   );
-  t.end();
 });
 
 t.test("MK1, MK12, MK13: an operation writes its table, takes money and emits, and pays for each slot", (t) => {

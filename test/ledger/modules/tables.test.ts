@@ -58,7 +58,7 @@ t.test("MK5, MK9, MK10, MK17: random chains of writes give the table of a Map, i
       }),
     );
   });
-  holds(t, property, 15);
+  await holds(t, property, 15);
 });
 
 t.test("MK6, MK9: a full table refuses a new key, takes a known one, and reuses a deleted entry at once", (t) => {

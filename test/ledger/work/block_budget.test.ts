@@ -64,7 +64,7 @@ t.test("GW13: whatever the pass and the leader's choice, a block keeps its bound
       pass.closing >= CLOSING_WORK_MIN
     );
   });
-  t.doesNotThrow(() => fc.assert(property, { seed: 49, numRuns: 25 }));
+  await t.resolves(fc.assert(property, { seed: 49, numRuns: 25 }));
   t.ok(seen.has("ok") && seen.has("blockFull"));
 });
 

@@ -247,8 +247,8 @@ t.test("R9: createDriver, any interleaving of inputs and writes, no effect prece
     fc.constant({ type: "finish" as const }),
     fc.constant({ type: "turn" as const }),
   );
-  const details = await fc.check(
-    fc.asyncProperty(fc.array(action, { maxLength: 40 }), async (actions) => {
+  const checked = fc.assert(
+    fc.property(fc.array(action, { maxLength: 40 }), async (actions) => {
       const plans: { isDurable: boolean; signs: boolean }[] = [];
       const { driver, submit, trace, finishSave, savesWaiting, halts } = bench((input) => {
         const plan = input.type === "requestFailed" ? plans[input.requestId] : undefined;
@@ -278,7 +278,7 @@ t.test("R9: createDriver, any interleaving of inputs and writes, no effect prece
     }),
     { numRuns: 60 },
   );
-  t.equal(details.failed, false, fc.defaultReportMessage(details) ?? `${details.numRuns} runs from seed ${details.seed}`);
+  await t.resolves(checked);
 });
 
 /** Does the sync of the write that holds record `id` stand before every effect and signature of step `id`? */

@@ -152,7 +152,7 @@ t.test("createInputQueue: any inputs of any peers, bounds hold and nobody loses 
   const limits = { peerInputsMax: 12, peerBytesMax: 400 };
   const kinds = [(from: Sender) => vote(1, from), (from: Sender) => certificate(1, from), (from: Sender) => transactions(40, "peer", from)];
   const push = fc.record({ peer: fc.constantFrom(...peers), kind: fc.constantFrom(...kinds) });
-  holds(
+  await holds(
     t,
     fc.property(fc.array(push, { maxLength: 80 }), (pushes) => {
       const inputs = pushes.map(({ peer, kind }) => ({ peer, input: kind(relay(peer)) }));

@@ -147,7 +147,7 @@ t.test("R8, FF11: createSigner, any sequence of requests, what it signed never c
     view: fc.integer({ min: 1, max: 3 }),
     block: fc.constantFrom(A, B),
   });
-  holds(
+  await holds(
     t,
     fc.property(fc.array(request, { maxLength: 30 }), (requests) => {
       const signer = newSigner();

@@ -42,14 +42,14 @@ t.test("readJson: whatever JSON.parse reads, the same value; whatever it refuses
     const read = readJson(text);
     return read.ok && JSON.stringify(read.value, rounded) === JSON.stringify(JSON.parse(text));
   });
-  holds(t, same, 300);
+  await holds(t, same, 300);
   const broken = fc.property(fc.json(), fc.nat(), fc.constantFrom("", "]", "}", '"', ":", "x", "\\"), (json, place, character) => {
     const at = place % (json.length + 1);
     const text = json.slice(0, at) + character + json.slice(at + 1);
     const read = readJson(text);
     return read.ok || isRefused(text);
   });
-  holds(t, broken, 300);
+  await holds(t, broken, 300);
 });
 
 function isRefused(text: string): boolean {

@@ -34,7 +34,7 @@ tap.test("a declared route: values reach the handler and come back unchanged, an
   const full = { id: 2 ** 32 - 1, title: "a+b &c=%41/é#?", above: 2n ** 127n, key: Uint8Array.of(0, 255) };
   test.strictSame(await call(loanRoute, full), { ok: true, value: full });
   const keepsText = async (title) => (await call(loanRoute, { id: 1, title })).value.title === title;
-  await test.resolves(fc.assert(fc.asyncProperty(fc.string({ unit: "binary", maxLength: 16 }), keepsText)));
+  await test.resolves(fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 16 }), keepsText)));
   test.match(await call(loanRoute, { id: 0, title: "" }), { failure: { type: "refused", httpStatus: 404, code: "notFound" } });
 });
 

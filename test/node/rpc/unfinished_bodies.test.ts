@@ -85,7 +85,7 @@ t.test("Z11: bodies in parts of any size, each that ends has exactly its own byt
     for (const { body } of clients) body.end();
     return bodies.bytes === 0 && clients.every(({ parts, result }) => typeof result === "string" || Buffer.concat(parts).equals(result));
   });
-  holds(t, property, 100);
+  await holds(t, property, 100);
 });
 
 async function serve(t, connectionsMax: number): Promise<number> {

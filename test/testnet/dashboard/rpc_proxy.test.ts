@@ -206,7 +206,10 @@ t.test("openDashboard: malformed, truncated and reset requests and upgrades end 
   const ending = fc.constantFrom("truncated", "resetAtOnce", "resetLater", "closed");
   const seed = 25;
   t.comment(`seed ${seed}`);
-  for (const [first, name, more, tail, end] of fc.sample(fc.tuple(line, host, headers, fc.uint8Array(), ending), { seed, numRuns: 300 })) {
+  for (const [first, name, more, tail, end] of await fc.sample(fc.tuple(line, host, headers, fc.uint8Array(), ending), {
+    seed,
+    numRuns: 300,
+  })) {
     const bytes = Buffer.concat([Buffer.from(`${first} HTTP/1.1\r\nhost: ${name}\r\n${more}\r\n`, "latin1"), tail]);
     const socket = connect(port, "127.0.0.1").on("error", () => undefined);
     await once(socket, "connect");

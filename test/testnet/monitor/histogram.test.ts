@@ -22,7 +22,7 @@ function histogramOf(values: readonly number[]): Histogram {
 const values = fc.array(fc.integer({ min: 1, max: 40 }), { maxLength: 50 });
 
 t.test("addHistograms: two histograms, the histogram of all values", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(values, values, (left, right) => {
       t.strictSame(addHistograms(histogramOf(left), histogramOf(right)), histogramOf([...left, ...right]));
     }),
@@ -37,7 +37,7 @@ t.test("addHistograms: different bounds cannot be added, the first stays", async
 });
 
 t.test("percentile: any values, within the bucket of the value at that rank", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 32 }), { minLength: 1, maxLength: 60 }),
       fc.constantFrom(0.01, 0.5, 0.9, 0.99, 1),

@@ -86,7 +86,7 @@ t.test("CF13: linearizableWrites agrees with a search through all orders", async
     at: fc.nat(9),
     lasts: fc.nat(9),
   });
-  const outcomes = fc.sample(fc.array(write, { minLength: 2, maxLength: 5 }), { seed: 13, numRuns: 2_000 }).map(async (drawn) => {
+  const outcomes = (await fc.sample(fc.array(write, { minLength: 2, maxLength: 5 }), { seed: 13, numRuns: 2_000 })).map(async (drawn) => {
     const writes = drawn.map((each) => ({ ...each, beginAt: each.at, endAt: each.at + each.lasts + 0.5 }));
     const steps = writes.flatMap(({ from, end, beginAt, endAt }, client) => [
       [beginAt, `${"abcde"[client]} cas ${from}`],

@@ -54,7 +54,7 @@ tap.test("Layout: wide fields start on word boundaries, and each value has one e
   test.equal(layout.decode(target.subarray(0, 25), 1), undefined, "too short");
   test.match(layout.check({ ...value, name: "toolong" }), /^name: expected well-formed text of at most 4 bytes/);
   test.match(layout.check(undefined), /^expected an object \{ flag, small/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(24), fc.nat(255), (index, byte) => {
       const changed = target.slice(1, 26);
       changed[index] = byte;
@@ -138,7 +138,7 @@ tap.test("declarationFromJson: says what is wrong with other JSON, and never thr
   test.match(errorOf({ parameters: [{ name: "a", kind: { type: "float" } }] }), /parameters\.a: is not a field/);
   test.match(errorOf({ parameters: [{ name: "__proto__", kind: { type: "u8" } }] }), /parameters\.__proto__: write a name/);
   test.match(errorOf({ operations: [json.operations[0], json.operations[0]] }), /"borrow" appears twice/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...Object.keys(json)), fc.jsonValue(), (key, value) => {
       const result = declarationFromJson({ ...json, [key]: value });
       return "api" in result || typeof result.error === "string";

@@ -50,7 +50,7 @@ for (const [field, values] of FIELDS) {
       const value = field.read(json);
       return value === undefined ? field.explain(json).startsWith("expected ") : field.check(value) === undefined;
     });
-    for (const property of [roundTrips, isCanonical, readsOnlyValid]) test.doesNotThrow(() => fc.assert(property));
+    for (const property of [roundTrips, isCanonical, readsOnlyValid]) await test.resolves(fc.assert(property));
     test.equal(field.decode(new Uint8Array(field.bytes), 1), undefined, "the source is too short");
   });
 }
@@ -105,8 +105,8 @@ tap.test("text: kept as it is, and UTF-8 agrees with the runtime's strict codec"
     maxLength: 4,
   });
   const decodes = fc.property(edges, (bytes) => decodeUtf8(Uint8Array.from(bytes)) === reference(Uint8Array.from(bytes)));
-  test.doesNotThrow(() => fc.assert(decodes, { numRuns: 3_000 }));
-  test.doesNotThrow(() => fc.assert(fc.property(unicode(20), (text) => Buffer.from(text).equals(encodeUtf8(text)))));
+  await test.resolves(fc.assert(decodes, { numRuns: 3_000 }));
+  await test.resolves(fc.assert(fc.property(unicode(20), (text) => Buffer.from(text).equals(encodeUtf8(text)))));
 });
 
 tap.test("object, list, union: unknown fields are ignored, bounds hold, and a mismatch says where it is", async (test) => {
@@ -126,7 +126,7 @@ tap.test("object, list, union: unknown fields are ignored, bounds hold, and a mi
     fc.jsonValue(),
     (items) => (page.read({ items }) === undefined) === (page.explain({ items }) !== undefined),
   );
-  test.doesNotThrow(() => fc.assert(neverThrows));
+  await test.resolves(fc.assert(neverThrows));
 });
 
 tap.test("select: reads the named fields only, and a tolerant one is undefined when it is missing, null or invalid", async (test) => {

@@ -45,7 +45,7 @@ t.test("DA1: whatever the weights, a quorum less a third holds 1,024 chunks", as
     const { start, count } = ranges.at(-1);
     return start + count <= CHUNKS_MAX && ranges.every((range, at) => BigInt(range.count) * honest >= 1_024n * BigInt(all[at]));
   };
-  t.doesNotThrow(() => fc.assert(fc.property(weights, holds), { seed: 17 }));
+  await t.resolves(fc.assert(fc.property(weights, holds), { seed: 17 }));
 });
 
 t.test("DA1: the root is SSZ's of the vector of all chunks", async (t) => {

@@ -147,14 +147,17 @@ t.test("BR4: whatever bytes a corrupt peer sends, each packet gets a result, and
     fc.constantFrom(0n, 2n ** 128n - 1n).map((amount) => payout(amount)),
   );
   home.must(["venue", [openAccount({ account: remoteAccountOf(BRIDGE, idOf("erin")), asset: USD })]]);
-  for (const packets of fc.sample(fc.array(packet, { minLength: 100, maxLength: 100 }), { seed: 1, numRuns: 8 }))
+  for (const packets of await fc.sample(fc.array(packet, { minLength: 100, maxLength: 100 }), { seed: 1, numRuns: 8 }))
     t.equal(home.submit("relay", peer.forgePackets(home, packets)), "ok");
   t.equal(home.resultsOf("received").length, 800);
   for (const result of ["malformed", "operationFailed", "escrowTooSmall", "claim"])
     t.ok(home.resultsOf("received").includes(result), result);
   t.ok(home.has(home.module.account, COIN) >= 4_000n);
   const valid = evidenceCodec.encode(peer.relayEvidence(home.record.received));
-  const changed = fc.sample(fc.tuple(fc.nat(3_500), fc.nat(255), fc.constantFrom("relay", "advance", "fork")), { seed: 1, numRuns: 100 });
+  const changed = await fc.sample(fc.tuple(fc.nat(3_500), fc.nat(255), fc.constantFrom("relay", "advance", "fork")), {
+    seed: 1,
+    numRuns: 100,
+  });
   const { codes } = home.run(changed.map(([at, byte, name]) => ["relayer", op(name, { evidence: valid.slice().fill(byte, at, at + 1) })]));
   t.ok(codes.every((code) => code === "ok" || code in bridges.errors));
   t.equal(home.record.state, "open");

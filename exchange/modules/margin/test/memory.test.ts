@@ -11,34 +11,33 @@ import { violationsOf } from "./conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, MarginFixture, op, order, type Plan, USD } from "./margin_fixture.ts";
 
 const seed = Number(process.env.PROPERTY_SEED ?? 29);
-const check = (property) => fc.check(property, { seed, numRuns: 2_000 }).counterexample;
+const check = (property) => fc.assert(property, { seed, numRuns: 2_000 });
 const upTo = (bits: number) => fc.bigInt(0n, 2n ** BigInt(bits) - 1n).map(Number);
 const signed = fc.integer({ min: 1 - 2 ** 32, max: 2 ** 32 - 1 });
 const ceilOf = (a: bigint, d: bigint) => Number(a > 0n ? (a + d - 1n) / d : a / d);
 
 t.test("X90: products beyond 2^53 are exact", async (t) => {
   const floors = (a, b, more) => mulDivFloor(a, b, b + more + 1) === Number((BigInt(a) * BigInt(b)) / BigInt(b + more + 1));
-  t.equal(check(fc.property(upTo(52), fc.oneof(upTo(20), upTo(50)), upTo(24), floors)), null);
+  await t.resolves(check(fc.property(upTo(52), fc.oneof(upTo(20), upTo(50)), upTo(24), floors)));
   const rates = (amount, ppm) => rateCeil(amount, ppm) === ceilOf(BigInt(amount) * BigInt(ppm), 1_000_000n);
-  t.equal(check(fc.property(upTo(52), fc.nat(1_000_000), rates)), null);
-  t.equal(
+  await t.resolves(check(fc.property(upTo(52), fc.nat(1_000_000), rates)));
+  await t.resolves(
     check(fc.property(signed, signed, (size, part) => fractionCeil(size, part) === ceilOf(BigInt(size) * BigInt(part), 2n ** 32n))),
-    null,
   );
-  t.equal(check(fc.property(upTo(50), (a) => isProductBelow(a, a + 2, a + 1, a + 1) && !isProductBelow(a + 1, a + 1, a, a + 2))), null);
+  await t.resolves(check(fc.property(upTo(50), (a) => isProductBelow(a, a + 2, a + 1, a + 1) && !isProductBelow(a + 1, a + 1, a, a + 2))));
 });
 
 t.test("smallest equals a sort, and X46's shares add up without passing any size", async (t) => {
   const lists = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 60, size: "max" });
   const sorts = (items, count) => `${smallest(items, count)}` === `${Float64Array.from(items).sort().subarray(0, count)}`;
-  t.equal(check(fc.property(lists, fc.nat(20), sorts)), null);
+  await t.resolves(check(fc.property(lists, fc.nat(20), sorts)));
   const sumOf = (items) => items.reduce((sum, item) => sum + item, 0);
   const divides = (sizes, part) => {
     const total = 1 + (part % sumOf(sizes));
     const shares = sharesOf(Float64Array.from(sizes), total);
     return sumOf(shares) === total && shares.every((share, index) => share <= sizes[index]);
   };
-  t.equal(check(fc.property(lists, fc.nat(), divides)), null);
+  await t.resolves(check(fc.property(lists, fc.nat(), divides)));
 });
 
 /** A twin that has just been restored has valued every account, so it is the full scan. The first ledger keeps its watch list, and also

@@ -105,7 +105,7 @@ t.test("X71: the price has the greatest volume, the least surplus, and is neares
     for (const { price } of fills) prices.add(price);
     return lotsOf(events) === best?.volume && fills.every(({ price }) => price === best.price);
   });
-  fc.assert(property, { seed: 71, numRuns: 400 });
+  await fc.assert(property, { seed: 71, numRuns: 400 });
   t.equal(prices.size, high - low + 1, "every price of the band has come up");
 });
 
@@ -186,7 +186,7 @@ t.test("X71: an expired order behind the walk changes no trade, and moves the pr
     [[at(1_004, 10), at(1_002, 3)], [at(997, 10), at(1_003, 4)], "buy", 1_002],
     [[at(1_004, 4)], [at(996, 2)], "buy", 1_003],
   ];
-  fc.assert(property, { seed: 71, numRuns: 30, examples });
+  await fc.assert(property, { seed: 71, numRuns: 30, examples });
   t.ok(moves >= examples.length, `${moves} prices have moved`);
 });
 

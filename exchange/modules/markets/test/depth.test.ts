@@ -31,7 +31,7 @@ t.test("X61: BookCopy: under random trading it equals the book, or says that it 
     { weight: 2, arbitrary: id.map((each) => cancel(each)) },
     { weight: 1, arbitrary: fc.constant(cancelAll()) },
   );
-  const blocks = fc.sample(fc.array(fc.tuple(fc.constantFrom(...TRADERS), operation), { maxLength: 8 }), { numRuns: 400, seed: 1 });
+  const blocks = await fc.sample(fc.array(fc.tuple(fc.constantFrom(...TRADERS), operation), { maxLength: 8 }), { numRuns: 400, seed: 1 });
   const { run, bookOf } = loggedFixture();
   run([TRADERS[0], ...[1, 2, 3].map((id) => rests(id, "buy", 100 - id, 10))]);
   const whole = new BookCopy(bookOf(100), 100);

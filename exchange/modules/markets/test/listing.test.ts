@@ -170,6 +170,6 @@ t.test("X2: a market that is planned reads back with exactly its tick and lot, a
       return isExact && parsePrice(market, formatPrice(market, count)) === count && parseSize(market, formatSize(market, count)) === count;
     },
   );
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 500 }));
+  await t.resolves(fc.assert(property, { numRuns: 500 }));
   t.ok(planned > 150, `${planned} were representable`);
 });

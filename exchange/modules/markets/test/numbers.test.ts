@@ -21,7 +21,7 @@ t.test("X3: mulDivFloor and mulDivCeil are exact for every balance and rate", as
     const ceil = (product + BigInt(divisor) - 1n) / BigInt(divisor);
     return BigInt(mulDivFloor(amount, rate, divisor)) === floor && BigInt(mulDivCeil(amount, rate, divisor)) === ceil;
   });
-  holds(t, property, 2_000);
+  await holds(t, property, 2_000);
 });
 
 t.test("X2: lots and ticks of any worth trade without rounding", async (t) => {
@@ -75,5 +75,5 @@ t.test("X6: PriceTrees finds best, next and removed prices like a sorted list", 
     }
     return trees.get(other, 5) === 99 && trees.lowest(other) === 5;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });

@@ -103,7 +103,7 @@ t.test("X62: the figures from candles equal those of the single trades, wherever
       String([day.value, day.open, day.high, day.low, day.volume, day.trades, day.last]) === String(expected)
     );
   });
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 100 }));
+  await t.resolves(fc.assert(property, { numRuns: 100 }));
   events.close();
 });
 

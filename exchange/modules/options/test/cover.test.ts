@@ -43,7 +43,7 @@ t.test("X440: worstPayoffOf equals the least payoff at every price from 0 to the
     book.reduce((sum, { kind, strike, size }) => sum + size * Math.max(0, kind === "put" ? strike - at : at - strike), 0);
   const isLeast = (book) =>
     worstPayoffOf(book, ceiling) === Math.min(...Array.from({ length: ceiling + 1 }, (_, at) => payoffAt(book, at)));
-  t.doesNotThrow(() => fc.assert(fc.property(fc.array(holding, { maxLength: 8 }), isLeast), { numRuns: 5_000, seed: 440 }));
+  await t.resolves(fc.assert(fc.property(fc.array(holding, { maxLength: 8 }), isLeast), { numRuns: 5_000, seed: 440 }));
 });
 
 t.test("X440, X441: a withdrawal, a move and a vault's deposit leave the worst payoff, to the last base unit", async (t) => {

@@ -67,7 +67,7 @@ t.test("VM18: loads, stores, copies and fills around the end of the stack leave 
     exports.go();
     return open(original).call("go").output.join() === new Uint8Array(exports.memory.buffer, FROM, 128).join();
   });
-  t.doesNotThrow(() => fc.assert(property, { seed: 18, numRuns: 30 }));
+  await t.resolves(fc.assert(property, { seed: 18, numRuns: 30 }));
 });
 
 t.test("VM18: every host call, also through the table, does at shifted addresses what it does at plain ones", async (t) => {

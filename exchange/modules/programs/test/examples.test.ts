@@ -82,7 +82,7 @@ t.test("vault: a first depositor gains nothing by a donation, and the next loses
     const [gain, loss] = [withdraw(eve, donor) - first - donation, victim.shares === undefined ? 0n : second - withdraw(ada, victim)];
     return gain <= 0n && loss <= 1n + donation / 1_000_000n;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("escrow: each party can move the money only away from itself, and the deadline refunds it", async (t) => {

@@ -68,7 +68,7 @@ t.test("BR16 BR25: among few amounts and parties, in any order, all planted brea
     const got = found(chain.toReversed(), outside, { outside: balances }).sort().join();
     if (got !== wanted) throw new Error(`found ${got}, planted ${wanted}`);
   });
-  holds(t, property, 400);
+  await holds(t, property, 400);
 });
 
 t.test("BR25: references, directions, recurring amounts and reversals", async (t) => {

@@ -126,7 +126,7 @@ t.test("readRows: equals the rows made directly from the trades, over several pa
     count: fc.constantFrom(1, 7, 1_000),
     joined: fc.constantFrom([], ["4h", "15m", "5m"]),
   });
-  const property = fc.asyncProperty(given, async ({ gaps, length, timeframe, sinceMs, count, joined }) => {
+  const property = fc.property(given, async ({ gaps, length, timeframe, sinceMs, count, joined }) => {
     let timeMs = 2 * SPANS_MS["1d"];
     const trades = Array.from({ length }, (_, at) => {
       timeMs += gaps[at] ?? 60_000;

@@ -67,7 +67,7 @@ t.test("FX9: decode keeps decimals as text, names the first violation, and survi
   const extra = fc.array(fc.tuple(tag, fc.constantFrom("", "1", "2", "-1", "999999999", "a", "=")), { maxLength: 8 });
   const isSound = (fields) =>
     decode(ORDER + fields.map((field) => `|${field.join("=")}`).join("")).type === "D" && decode(ORDER).violation === undefined;
-  fc.assert(fc.property(extra, isSound), { seed: 1, numRuns: 500 });
+  await fc.assert(fc.property(extra, isSound), { seed: 1, numRuns: 500 });
 });
 
 t.test("sealstone fix: QuickFIX trades with an agent's key", { skip: noQuickFix }, async (t) => {

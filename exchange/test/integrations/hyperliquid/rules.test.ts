@@ -118,7 +118,7 @@ t.test("HG1: the verifier agrees with the library's signer, and refuses scalars 
     ];
     return verify(digest, { r, s }) && !wrong.some((each) => verify(digest, each));
   });
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 10, seed: 1 }));
+  await t.resolves(fc.assert(property, { numRuns: 10, seed: 1 }));
 });
 
 t.test("HG1: a nonce counts once, also after a restart and after it is forgotten", async (t) => {

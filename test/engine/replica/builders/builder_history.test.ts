@@ -81,7 +81,7 @@ t.test("B2: the record at any remembered height is the one that stood there", as
     const isOlderKnown = base > 0 && history.at(ACCOUNTS[0] as AccountId, Height.of(base - 1)).isKnown;
     return !isOlderKnown && !history.at(ACCOUNTS[0] as AccountId, beyond).isKnown;
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("B2: what ancestors above a height promise is summed by builder, executed or not", async (t) => {
@@ -98,7 +98,7 @@ t.test("B2: what ancestors above a height promise is summed by builder, executed
       return history.promised(account, { parentHash, executedHeight }) === sum;
     });
   });
-  holds(t, property, 200);
+  await holds(t, property, 200);
 });
 
 t.test("B2: an ancestor that is not known, or a height before the base, is no response", async (t) => {

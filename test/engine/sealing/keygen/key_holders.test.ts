@@ -50,7 +50,7 @@ t.test("E44: needsFreshKey: a revealed share and a replaced sealing key each cou
 t.test("E44: where the key stays, former holders and f of the next set have fewer shares of each sharing than open it", async (t) => {
   const faults = ({ length }: readonly number[]): number => Math.floor((length - 1) / 3);
   const histories = fc.array(fc.subarray([...range(11)], { minLength: 7 }), { minLength: 2, maxLength: 3 });
-  const kept = fc.sample(histories, { seed: 44, numRuns: 1_000 }).filter((sets) => !isFreshFor(...sets));
+  const kept = (await fc.sample(histories, { seed: 44, numRuns: 1_000 })).filter((sets) => !isFreshFor(...sets));
   t.ok(kept.length > 50, "enough histories keep the key");
   const opened = kept.filter((sets) =>
     sets.some((set, at) => {

@@ -130,7 +130,7 @@ t.test(
       const reason = play({ ...scenario, chance: Math.max(scenario.chance, 0.5), blockMsMax: WINDOW_MS / 20 });
       if (reason !== undefined) throw new Error(reason);
     });
-    holds(t, property, 60);
+    await holds(t, property, 60);
   },
 );
 
@@ -141,7 +141,7 @@ t.test(
       const reason = play({ ...scenario, chance: 0.15, blockMsMax: WINDOW_MS / 4 });
       if (reason !== undefined) throw new Error(reason);
     });
-    holds(t, property, 30);
+    await holds(t, property, 30);
   },
 );
 
