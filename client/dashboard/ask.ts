@@ -7,9 +7,7 @@ const DEADLINE_MS = 5_000;
 
 /** absent: the node itself says that it has no such thing. failed: nothing is known, and `why` follows the node's name in a sentence. */
 export type Lookup =
-  | { readonly type: "found"; readonly json: unknown }
-  | { readonly type: "absent" }
-  | { readonly type: "failed"; readonly why: string };
+  { readonly type: "found"; readonly json: unknown } | { readonly type: "absent" } | { readonly type: "failed"; readonly why: string };
 
 export const NO_RESPONSE = "does not respond";
 

@@ -28,3 +28,15 @@ export function withoutUnnamedMethods({ code, program, callers }) {
   const lastFirst = [...unused].sort((left, right) => right.start - left.start);
   return lastFirst.reduce((rest, { start, end }) => rest.slice(0, start) + rest.slice(end), code);
 }
+
+/** Empties every method of the classes that contain `marks`. Throws unless each mark is in exactly one class. */
+export function withEmptyClasses({ code, program, marks }) {
+  const classes = program.body.filter(({ type }) => type === "ClassDeclaration");
+  const bodies = marks.flatMap((mark) => {
+    const marked = classes.filter(({ start, end }) => code.slice(start, end).includes(mark));
+    if (marked.length !== 1) throw new Error(`${marked.length} classes contain ${mark}`);
+    return marked[0].body.body.map(({ value }) => value.body);
+  });
+  const lastFirst = bodies.sort((left, right) => right.start - left.start);
+  return lastFirst.reduce((rest, { start, end }) => `${rest.slice(0, start)}{}${rest.slice(end)}`, code);
+}

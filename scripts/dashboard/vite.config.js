@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { withoutUnnamedMethods } from "./unused_methods.js";
+import { withEmptyClasses, withoutUnnamedMethods } from "./unused_methods.js";
 
 const fileOf = (path) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -37,18 +37,16 @@ const withoutPlotHelpers = {
   transform: (code, id) => (id.endsWith("/uPlot.esm.js") ? code.replace(/^uPlot\.assign = [\s\S]*(?=^export )/m, "") : undefined),
 };
 
-/** The candle chart shows the library's attribution as text, so the code that draws its logo never runs. */
-const withoutChartLogo = {
-  name: "without-chart-logo",
-  transform: (code, id) =>
-    id.includes("/lightweight-charts/") ? code.replace(/"a#tv-attr-logo\{[^"]*"|'<svg xmlns[^']*'/g, '""') : undefined,
-};
+/** Texts that mark the chart library's classes for the logo, for the bar between panes, and for merging candles. The candle chart shows
+ *  the attribution as text, has one pane, and leaves `enableConflation` off. */
+const IDLE_CHART_CLASSES = ["tv-attr-logo", "row-resize", "priceValues:"];
 
 /** One file uses the chart library, and needs few of its methods. */
 const withoutChartMethods = {
   name: "without-chart-methods",
-  transform(code, id) {
+  transform(whole, id) {
     if (!id.includes("/lightweight-charts/")) return undefined;
+    const code = withEmptyClasses({ code: whole, program: this.parse(whole), marks: IDLE_CHART_CLASSES });
     const callers = readFileSync(fileOf("../../exchange/modules/markets/panel/candle_chart.ts"), "utf8");
     return withoutUnnamedMethods({ code, program: this.parse(code), callers });
   },
@@ -99,7 +97,7 @@ const withoutUnusedSchemas = {
 const withoutUnusedFiles = {
   name: "without-unused-files",
   transform: (_code, id) =>
-    /\/(client\/(bundle_answers|open_accounts|testnet|modules\/(versions|deposits|payments))|types\/(rpc\/(bundles|deposits|faucet)|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers|programs\/api)\.ts$/.test(
+    /\/(client\/(bundle_answers|open_accounts|testnet|modules\/(versions|deposits|payments))|types\/(rpc\/(bundles|deposits|faucet)|fees\/forecast|shards\/(shards|routes))|hidden\/client\/offers|(programs|options)\/api|margin\/client\/views)\.ts$/.test(
       id,
     )
       ? { moduleSideEffects: false }
@@ -303,7 +301,6 @@ export const settingsOf = ({ folder, plugins }) => ({
     workerAsChunk(folder),
     withoutTrees,
     withoutPlotHelpers,
-    withoutChartLogo,
     withoutChartMethods,
     withoutDescriptions,
     withoutUnusedSchemas,
@@ -330,7 +327,7 @@ export const settingsOf = ({ folder, plugins }) => ({
         codeSplitting: {
           includeDependenciesRecursively: false,
           groups: [
-            { name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] },
+            { debugName: "first-load", name: (id, context) => firstLoadChunkOf(id, context, folder), tags: ["$initial"] },
             MARKET_PARTS,
             TRADING_TERMS,
             TRADING_PARTS,
