@@ -3,8 +3,7 @@
  *
  *  - The socket behind a TCP connection is corked from its first write of a turn to the turn's end: noise writes each frame
  *    in two or more pieces, yamux adds its own, and one system call takes them all.
- *  - yamux answers every data frame with a window update. A stream that still has half its window sends none; and a window
- *    update on a closed connection ends the stream, not the process.
+ *  - A window update on a closed connection ends the stream, not the process.
  *  - A stream begins with a window of 256 KiB, which takes several round trips to grow. That for a large response is widened at once.
  *  - noise counts its frames with 32 bits. The frames of each connection are counted, so that it is renewed in time.
  *  - noise finds the end of what has arrived by an exception, whose stack trace costs more than decrypting a vote. Its frames are cut here. */
@@ -16,6 +15,7 @@ import type { TurnEnd } from "../links/turn_end.ts";
 interface CorkableSocket {
   write(...parameters: unknown[]): boolean;
   readonly writableLength?: number;
+  readonly writableCorked: number;
   cork(): void;
   uncork(): void;
 }
@@ -44,8 +44,10 @@ export function corkSocketPerTurn(connection: Connection, turnEnd: TurnEnd): boo
     }
     if (write.apply(socket, parameters)) return true;
     // Corking may have filled the buffer, not a slow peer. A busy node has long turns and must write more than one buffer in each.
-    socket.uncork();
-    socket.cork();
+    // libp2p holds a cork of its own during a write, and the socket flushes only when the last one is removed.
+    const corks = socket.writableCorked;
+    for (let count = 0; count < corks; count++) socket.uncork();
+    for (let count = 0; count < corks; count++) socket.cork();
     return socket.writableLength === 0;
   };
   return true;
@@ -58,9 +60,7 @@ export interface FrameCount {
 }
 
 interface GuardableStream {
-  readonly state: number;
   recvWindow: number;
-  readonly recvWindowCapacity: number;
   sendWindowUpdate(): void;
   abort(error: Error): void;
 }
@@ -69,28 +69,19 @@ interface GuardableMuxer {
   _newStream(...parameters: unknown[]): unknown;
 }
 
-/** yamux's StreamState.Established: no flag waits to be sent with the next frame. */
-const ESTABLISHED = 3;
 /** Plain bytes in one noise frame: 65,535 less the tag. */
 const NOISE_FRAME_BYTES = 65_519;
 
 function isGuardable(value: unknown): value is GuardableStream {
   if (typeof value !== "object" || value === null) return false;
   const stream = value as Partial<Record<keyof GuardableStream, unknown>>;
-  return (
-    typeof stream.state === "number" &&
-    typeof stream.recvWindow === "number" &&
-    typeof stream.recvWindowCapacity === "number" &&
-    typeof stream.sendWindowUpdate === "function" &&
-    typeof stream.abort === "function"
-  );
+  return typeof stream.recvWindow === "number" && typeof stream.sendWindowUpdate === "function" && typeof stream.abort === "function";
 }
 
 function guardWindowUpdates(stream: unknown): void {
   if (!isGuardable(stream)) return;
   const sendWindowUpdate = stream.sendWindowUpdate;
   stream.sendWindowUpdate = () => {
-    if (stream.state === ESTABLISHED && stream.recvWindowCapacity * 2 > stream.recvWindow) return;
     try {
       sendWindowUpdate.call(stream);
     } catch (error) {
@@ -112,7 +103,7 @@ export function widenWindow(stream: Stream, bytes: number): boolean {
 
 const frameCounts = new WeakMap<object, FrameCount>();
 
-/** Wraps a yamux factory so that its streams spare window updates and its connections count their frames. */
+/** Wraps a yamux factory so that its window updates never throw and its connections count their frames. */
 export function leanMuxer(create: () => StreamMuxerFactory): () => StreamMuxerFactory {
   return () => {
     const factory = create();

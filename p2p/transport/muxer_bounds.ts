@@ -1,4 +1,4 @@
-/** Bounds on what the other end of a connection can make yamux do and hold (Z7). yamux has none of them, and anybody gets this far: the encryption asks for no
+/** Bounds on what the other end of a connection can make yamux do and hold (Z7). yamux itself only limits a frame's length, and anybody gets this far: the encryption asks for no
  *  known key. A connection that exceeds one is aborted. Like `internals.ts`, this uses fields that libp2p does not document. */
 
 import type { Connection, MessageStream, StreamMuxerFactory } from "@libp2p/interface";
@@ -6,10 +6,9 @@ import { assert } from "../../types/assert.ts";
 import type { NetworkLimits } from "../limits.ts";
 import { createRateLimiter, type RateLimiter } from "../rate_limiter.ts";
 
-type Limits = Pick<NetworkLimits, "strangerOpeningsPerSecond" | "validatorOpeningsPerSecond" | "streamBufferBytesMax" | "unreadWritesMax">;
+type Limits = Pick<NetworkLimits, "strangerOpeningsPerSecond" | "validatorOpeningsPerSecond" | "unreadWritesMax">;
 
 interface BoundedMuxer {
-  readonly decoder?: { readonly buffer?: { readonly byteLength: number } };
   handleFrame?(frame: { readonly header: { readonly flag: number } }): void;
   onData?(data: unknown): void;
 }
@@ -43,8 +42,8 @@ export function allowValidatorRate(connection: Connection): void {
 
 /** The muxer aborts its connection when `onData` or `handleFrame` throws. */
 function boundFrames(muxer: BoundedMuxer, limits: Limits): void {
-  const [handleFrame, onData, buffer] = [muxer.handleFrame?.bind(muxer), muxer.onData?.bind(muxer), muxer.decoder?.buffer];
-  assert(handleFrame !== undefined && onData !== undefined && buffer !== undefined, "yamux has handleFrame, onData and a decoder");
+  const [handleFrame, onData] = [muxer.handleFrame?.bind(muxer), muxer.onData?.bind(muxer)];
+  assert(handleFrame !== undefined && onData !== undefined, "yamux has handleFrame and onData");
   const limiterOf = (perSecond: number): RateLimiter => createRateLimiter({ perSecond, burst: 2 * perSecond, nowMs: performance.now() });
   let openings = limiterOf(limits.strangerOpeningsPerSecond);
   let pieces = 0;
@@ -58,8 +57,6 @@ function boundFrames(muxer: BoundedMuxer, limits: Limits): void {
   };
   muxer.onData = (data) => {
     onData(data);
-    // yamux would collect up to 4 GiB before it compares a frame's length with the stream's window.
-    if (buffer.byteLength > limits.streamBufferBytesMax) throw new Error("a frame is larger than a stream's buffer");
     if (++pieces > FRAME_CHUNKS_MAX) throw new Error("a frame comes in too many pieces");
   };
 }

@@ -54,3 +54,16 @@ t.test("corkSocketPerTurn: a turn writes more than the socket buffers while the 
   );
   t.equal(calls, 3);
 });
+
+t.test("corkSocketPerTurn: the same holds inside the cork that libp2p puts around each write", async (t) => {
+  let calls = 0;
+  const socket = new Writable({ highWaterMark: 100, writev: (_, done) => (++calls < 3 ? done() : undefined) });
+  corkSocketPerTurn({ maConn: { socket } } as unknown as Connection, createTurnEnd());
+  const accepted = Array.from({ length: 6 }, () => {
+    socket.cork();
+    const canWriteMore = socket.write(new Uint8Array(60));
+    socket.uncork();
+    return canWriteMore;
+  });
+  t.strictSame({ accepted, calls, corks: socket.writableCorked }, { accepted: [true, true, true, true, true, false], calls: 3, corks: 1 });
+});

@@ -32,7 +32,7 @@ const repeated = (count: number, make: (index: number) => Uint8Array): Uint8Arra
 const ping = (length: number): Uint8Array => yamuxHeader({ type: YAMUX.ping, flag: YAMUX.syn, id: 0, length });
 const opening = (at: number): Uint8Array =>
   yamuxHeader({ type: YAMUX.windowUpdate, flag: YAMUX.syn | YAMUX.rst, id: 101 + 2 * at, length: 0 });
-const ENDLESS_FRAME = yamuxHeader({ type: YAMUX.data, flag: 0, id: 101, length: 2 ** 32 - 1 });
+const dataHeader = (length: number): Uint8Array => yamuxHeader({ type: YAMUX.data, flag: 0, id: 101, length });
 
 t.test("Z7: a flood of pings or of new streams, the connection is aborted", async (t) => {
   for (const make of [ping, opening]) {
@@ -49,15 +49,17 @@ t.test("Z7: a proven validator opens streams at its own rate", async (t) => {
   t.equal(await reason(), "Invalid frame type", "the frame behind them was reached");
 });
 
-t.test("Z7: a frame that announces 4 GiB, the connection is aborted when it outgrows a stream's buffer", async (t) => {
-  const { encrypted, reason } = await connect(t, {});
-  encrypted.send(concatBytes([ENDLESS_FRAME, new Uint8Array(NETWORK_LIMITS.streamBufferBytesMax)]));
-  t.equal(await reason(), "a frame is larger than a stream's buffer");
+t.test("Z7: a frame that announces more than the largest window, the connection is aborted at its header", async (t) => {
+  for (const length of [NETWORK_LIMITS.streamWindowBytesMax + 1, 2 ** 32 - 1]) {
+    const { encrypted, reason } = await connect(t, {});
+    encrypted.send(dataHeader(length));
+    t.equal(await reason(), "Data frame length exceeds max stream window");
+  }
 });
 
 t.test("Z7: a frame that comes byte by byte, the connection is aborted", async (t) => {
   const { encrypted, reason } = await connect(t, {});
-  encrypted.send(ENDLESS_FRAME);
+  encrypted.send(dataHeader(NETWORK_LIMITS.streamWindowBytesMax));
   for (let count = 0; count < 1_100; count++) encrypted.send(Uint8Array.of(0));
   t.equal(await reason(), "a frame comes in too many pieces");
 });
