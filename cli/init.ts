@@ -172,7 +172,8 @@ function completeManifest(manifest: Json, project: Project): Json {
   const own = JSON.parse(readFileSync(join(PACKAGE_ROOT, "package.json"), "utf8")) as { readonly devDependencies: Json };
   const installed = { ...Object(manifest.dependencies), ...Object(manifest.devDependencies) } as Json;
   const missing = (wanted: Json): Json => Object.fromEntries(Object.entries(wanted).filter(([name]) => !(name in installed)));
-  const tools = { "@types/node": own.devDependencies["@types/node"], typescript: own.devDependencies.typescript };
+  const typescript = String(own.devDependencies["@typescript/native"]).replace("npm:typescript@", "");
+  const tools = { "@types/node": own.devDependencies["@types/node"], typescript };
   return {
     ...manifest,
     ...(hasCode(project) && { type: "module" }),

@@ -37,8 +37,8 @@ const DENO_SCENARIOS = ["broken_connections", "all_killed", "builders_calm", "si
 /** The projects of these folders have the same options, without the types of any runtime. One program checks what they share only once.
  *  `crypto` stays apart, because the types of sodium-native would bring Node's into the others. */
 const PURE_PROJECT = "scripts/gate/tsconfig.pure.json";
-/** Compilers and simulations make much short-lived garbage, and need a tenth less time with a large young generation. */
-const LARGE_HEAP_SCRIPTS = /\/(tsc|tidy\.ts|simulate\.ts)$/;
+/** The house rules and simulations make much short-lived garbage, and need a tenth less time with a large young generation. */
+const LARGE_HEAP_SCRIPTS = /\/(tidy\.ts|simulate\.ts)$/;
 export const LARGE_HEAP_FLAGS = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
 /** CM5: every operation succeeds in one of them, and the first has all modules. */
 const COVERING_SEEDS = "1..3";
@@ -70,7 +70,7 @@ export function listChecks(deno: Runtime | undefined, { isComplete = false } = {
   });
   const tsc = (name: string, folder: string): Check => {
     const cache = join(CACHE, "types", `${name.replace(/\W/g, "_")}.tsbuildinfo`);
-    return tool(name, "types", "node_modules/typescript/bin/tsc", "-p", folder, "--incremental", "--tsBuildInfoFile", cache);
+    return tool(name, "types", "node_modules/@typescript/native/bin/tsc", "-p", folder, "--incremental", "--tsBuildInfoFile", cache);
   };
   const checks = [
     ...[

@@ -32,7 +32,7 @@ export async function checkTypes(project: Project, node: string): Promise<void> 
   const entries = typed.map(([name], at) => `import type * as entry${at} from "sealstone${name.slice(1)}";`);
   writeFileSync(join(project.folder, "entries.ts"), entries.join("\n"));
   writeFileSync(join(project.folder, "typed.ts"), PROGRAM);
-  const tsc = join(PROJECT_ROOT, "node_modules", "typescript", "bin", "tsc");
+  const tsc = join(PROJECT_ROOT, "node_modules", "@typescript", "native", "bin", "tsc");
   const options = "--noEmit --strict --skipLibCheck --allowImportingTsExtensions --module nodenext --target esnext --types node".split(" ");
   await project.run(node, [tsc, ...options, "--typeRoots", join(PROJECT_ROOT, "node_modules", "@types"), "typed.ts", "entries.ts"]);
   const deno = findRuntime("deno");
