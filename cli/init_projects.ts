@@ -37,7 +37,7 @@ export const APPLICATION: Project = {
   first: ["test", "network"],
   readme: `# A Sealstone application
 
-\`names.ts\` is a name service that Sealstone's validators replicate. It needs Node 24.15 or later.
+\`names.ts\` is a name service that Sealstone's validators replicate. It needs Node 26 or later.
 
 | Command | What it does |
 |---|---|
@@ -71,7 +71,7 @@ export const BOTS: Project = {
   first: ["testnet", "maker"],
   readme: `# Bots for perpetuals on Sealstone
 
-Two examples to start from. They need Node 24.15 or later.
+Two examples to start from. They need Node 26 or later.
 
 | Command | What it does |
 |---|---|
@@ -96,7 +96,7 @@ export const ROLLUP: Project = {
   readme: `# A rollup on a Sealstone namespace
 
 \`rollup.ts\` keeps balances of points. The chain orders its transactions, and each copy of the
-program verifies and executes them. It needs Node 24.15 or later.
+program verifies and executes them. It needs Node 26 or later.
 
 | Command | What it does |
 |---|---|
@@ -124,7 +124,7 @@ export const BUILDER: Project = {
   first: ["simulate", "sandwich"],
   readme: `# A block builder for Sealstone
 
-\`builder.ts\` builds blocks, and backruns large unencrypted orders. It needs Node 24.15 or later.
+\`builder.ts\` builds blocks, and backruns large unencrypted orders. It needs Node 26 or later.
 
 | Command | What it does |
 |---|---|
@@ -149,7 +149,7 @@ export const REPLICA: Project = {
   first: ["start"],
   readme: `# A replicated key-value store on Sealstone
 
-\`store.ts\` keeps keys in SQLite, and serves them over HTTP. It needs Node 24.15 or later, or Deno.
+\`store.ts\` keeps keys in SQLite, and serves them over HTTP. It needs Node 26 or later, or Deno.
 
 | Command | What it does |
 |---|---|
@@ -182,7 +182,7 @@ export const SQL: Project = {
   first: ["start"],
   readme: `# A registry of permits on Sealstone
 
-Four organisations keep one SQL database, which none of them can falsify. It needs Node 24.15 or later, or Deno.
+Four organisations keep one SQL database, which none of them can falsify. It needs Node 26 or later, or Deno.
 
 | File | What it is |
 |---|---|

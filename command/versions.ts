@@ -4,25 +4,20 @@ import process from "node:process";
 import { CommandFailure } from "./failure.ts";
 import { OWN_RUNTIME, type RuntimeName } from "./paths.ts";
 
-/** Before 24.15 and 25.9, `node:sqlite` stores some empty byte arrays as NULL, so a node can prove no result. */
-export const NODE_VERSION_MIN = "24.15.0";
+export const NODE_VERSION_MIN = "26.0.0";
 
-/** The lowest major and minor version, and that of each later major version whose first releases do not work. */
-const VERSIONS_MIN: Readonly<Record<RuntimeName, readonly (readonly [major: number, minor: number])[]>> = {
-  node: [
-    [24, 15],
-    [25, 9],
-  ],
+const VERSIONS_MIN: Readonly<Record<RuntimeName, readonly [major: number, minor: number]>> = {
+  node: [26, 0],
   // The version that the tests run. Up to 2.5, `node:fs` and `node:sqlite` lack functions that a node needs.
-  deno: [[2, 9]],
+  deno: [2, 9],
 };
 const TITLES = { node: "Node", deno: "Deno" } as const;
 
 /** The version to upgrade to, or undefined if this one is supported. */
 export function neededVersionOf(runtime: RuntimeName, version: string): string | undefined {
   const [major = 0, minor = 0] = version.split(".").map((part) => Number.parseInt(part, 10));
-  const needed = VERSIONS_MIN[runtime].find((least) => major <= least[0]);
-  if (needed === undefined || (major === needed[0] && minor >= needed[1])) return undefined;
+  const needed = VERSIONS_MIN[runtime];
+  if (major > needed[0] || (major === needed[0] && minor >= needed[1])) return undefined;
   return needed.join(".").replace(/\.0$/, "");
 }
 

@@ -106,7 +106,7 @@ function report(findings: readonly string[]): number {
 
 function requireNode(): string {
   const node = findRuntime("node");
-  if (node === undefined) throw new CommandFailure("environment", "this needs Node 24.15 or later, which npm ci installs");
+  if (node === undefined) throw new CommandFailure("environment", "this needs Node 26 or later, which npm ci installs");
   return node.executable;
 }
 

@@ -145,7 +145,7 @@ function requireRuntimes(runtimes: readonly Runtime[], { only, runtime: asked }:
   return wanted.flatMap((name) => {
     const runtime = runtimes.find((each) => each.name === name);
     if (runtime !== undefined) print(`${name} ${runtime.version}`);
-    else if (OWN_RUNTIME === "deno") print("node  no Node 24.15 or newer here: its half of the tests is left out (npm ci installs Node)");
+    else if (OWN_RUNTIME === "deno") print("node  no Node 26 or newer here: its half of the tests is left out (npm ci installs Node)");
     if (runtime !== undefined || OWN_RUNTIME === "deno") return [];
     return [failedCheck(`${name} is installed`, { text: `${name} was not found: npm ci installs it`, command: `npx ${name} --version` })];
   });

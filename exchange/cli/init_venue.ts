@@ -20,7 +20,7 @@ If you run all validators yourself:
 The guide is ${manualPath("venue/launch.md")}.`,
     readme: `# A venue on Sealstone
 
-\`venue.yaml\` describes the whole venue. It needs Node 24.15 or later.
+\`venue.yaml\` describes the whole venue. It needs Node 26 or later.
 
 | Command | What it does |
 |---|---|

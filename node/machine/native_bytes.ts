@@ -8,18 +8,10 @@ import { useByteRoutines } from "../../types/bytes.ts";
 import { HASH_BYTES } from "../../types/codec.ts";
 import { useBucketSecret } from "../../types/collections/hash_list.ts";
 
-/** These methods are missing from our TypeScript target's types, and from Node 24. */
-interface HexMethods {
-  readonly fromHex?: (text: string) => Uint8Array;
-  readonly prototype: { readonly toHex?: (this: Uint8Array) => string };
-}
-
 export function useNativeBytes(): void {
-  const { fromHex, prototype } = Uint8Array as unknown as HexMethods;
-  const { toHex } = prototype;
   useByteRoutines({
-    toHex: toHex === undefined ? bufferToHex : (bytes) => toHex.call(bytes),
-    fromHex: fromHex === undefined ? bufferFromHex : (text) => fromHex.call(Uint8Array, text),
+    toHex: (bytes) => bytes.toHex(),
+    fromHex: (text) => Uint8Array.fromHex(text),
     compare: (left, right) => Buffer.compare(left, right),
   });
   useBucketSecret(randomInt(2 ** 32));
@@ -40,12 +32,4 @@ function sha256Each(items: readonly Uint8Array[]): Uint8Array {
     for (let index = 0; index < HASH_BYTES; index++) hashes[at++] = text.charCodeAt(index);
   }
   return hashes;
-}
-
-const bufferToHex = ({ buffer, byteOffset, length }: Uint8Array): string => Buffer.from(buffer, byteOffset, length).toString("hex");
-
-/** Buffer stops silently at an invalid digit, and accepts some non-ASCII letters as digits. */
-function bufferFromHex(text: string): Uint8Array {
-  if (/[^0-9a-f]/.test(text)) throw new SyntaxError("no hex digit");
-  return new Uint8Array(Buffer.from(text, "hex"));
 }

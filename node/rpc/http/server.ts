@@ -36,7 +36,7 @@ export interface RpcServer {
 
 /** Z2: node:http hands every request that offers an upgrade to the WebSocket listener, and from then on neither answers nor watches it. Java's client and
  *  `curl --http2` offer `h2c` with each request. Here only a WebSocket counts as an upgrade; any other offer is ignored, as RFC 9110, 7.8 allows.
- *  (`shouldUpgradeCallback` would do the same, but needs Node 24.9.) */
+ *  The accessors also rewrite the target (CL53), which `shouldUpgradeCallback` could do only for upgrades. */
 export class RpcRequest extends IncomingMessage {
   /** No `#` field: the constructor of the base class already sets `upgrade`. */
   declare offersUpgrade: boolean | null;

@@ -62,25 +62,8 @@ t.test("Y1: results are plain arrays with memory of their own", async (t) => {
 });
 
 t.test("Y2: text that is no lower-case hex is refused by both", async (t) => {
-  const texts = ["0", "0G", "AB", "aB", "zz", " 0", "0 ", "é0", "0x", "00\n", "", "ab"];
+  const texts = ["0", "0G", "AB", "aB", "zz", " 0", "0 ", "é0", "0x", "00\n", "00\n\n", "šš", "", "ab"];
   const [portable, native] = both(() => texts.map(tryFromHex));
   t.strictSame(native, portable);
-  t.strictSame(native.slice(0, 10), new Array(10).fill(undefined));
-});
-
-t.test("Y2: a runtime whose arrays know no hex, as Node 24, gives the same results", async (t) => {
-  for (const [owner, name] of [
-    [Uint8Array, "fromHex"],
-    [Uint8Array.prototype, "toHex"],
-  ] as const) {
-    const method = Object.getOwnPropertyDescriptor(owner, name);
-    Reflect.deleteProperty(owner, name);
-    t.teardown(() => method && Object.defineProperty(owner, name, method));
-  }
-  const [portable, native] = both(() => ({
-    hex: [0, 1, 48, LENGTH_MAX].flatMap(samples).map((bytes) => toHex(bytes)),
-    bytes: ["", "00ff", "ab".repeat(48), "0", "0g", "AB", "00\n\n", "šš"].map(tryFromHex),
-    ownBytes: tryFromHex("00ff")?.buffer.byteLength,
-  }));
-  t.strictSame(native, portable);
+  t.strictSame(native.slice(0, 12), new Array(12).fill(undefined));
 });

@@ -12,7 +12,7 @@ import { type Platform, requireSupportedPlatform } from "../../../node/operator/
 
 const GOOD: Platform = {
   runtime: "node",
-  version: "24.15.0",
+  version: "26.0.0",
   system: "linux",
   processor: "x64",
   loadAddon: async () => undefined,
@@ -23,9 +23,9 @@ const SYSTEMS = "Sealstone needs macOS, or Linux with glibc 2.33 or newer, but";
 
 t.test("requireSupportedPlatform: one sentence says what is needed and what was found", async (t) => {
   const cases: [Partial<Platform>, string][] = [
-    [{ version: "20.20.2" }, "Sealstone needs Node 24.15 or newer, but this is Node 20.20.2."],
-    [{ version: "24.14.1" }, "Sealstone needs Node 24.15 or newer, but this is Node 24.14.1."],
-    [{ version: "25.8.2" }, "Sealstone needs Node 25.9 or newer, but this is Node 25.8.2."],
+    [{ version: "20.20.2" }, "Sealstone needs Node 26 or newer, but this is Node 20.20.2."],
+    [{ version: "24.15.0" }, "Sealstone needs Node 26 or newer, but this is Node 24.15.0."],
+    [{ version: "25.9.0" }, "Sealstone needs Node 26 or newer, but this is Node 25.9.0."],
     [{ runtime: "deno", version: "1.46.3" }, "Sealstone needs Deno 2.9 or newer, but this is Deno 1.46.3."],
     [{ runtime: "deno", version: "2.5.7" }, "Sealstone needs Deno 2.9 or newer, but this is Deno 2.5.7."],
     [{ system: "win32" }, `${SYSTEMS} this is Windows, where it runs only inside WSL 2.`],
@@ -44,10 +44,9 @@ t.test("requireSupportedPlatform: accepts this machine, and any system on which 
 
 t.test("neededVersionOf: accepts what `engines` names, and nothing before it", async (t) => {
   const { engines } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8"));
-  t.equal(engines.node, `^${NODE_VERSION_MIN} || >=25.9.0`);
-  for (const version of [NODE_VERSION_MIN, "24.100.0", "25.9.0", "26.0.0", "27.0.0-nightly"])
-    t.equal(neededVersionOf("node", version), undefined);
-  for (const version of ["23.20.0", "24.2.0", "25.0.0"]) t.ok(neededVersionOf("node", version), version);
+  t.equal(engines.node, `>=${NODE_VERSION_MIN.replace(/(\.0)+$/, "")}`);
+  for (const version of [NODE_VERSION_MIN, "26.100.0", "27.0.0-nightly"]) t.equal(neededVersionOf("node", version), undefined);
+  for (const version of ["9.30.0", "24.100.0", "25.100.0"]) t.ok(neededVersionOf("node", version), version);
 });
 
 t.test("neededVersionOf: accepts Deno from the minor version that the tests run", async (t) => {
@@ -88,7 +87,7 @@ t.test("entry points: load no package and no new part of Node before the check",
 
 const ON_NODE = { skip: OWN_RUNTIME !== "node" && "the version is replaced through an option of Node" };
 const AS_NODE_20 = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "20.20.2" })';
-const SENTENCE = "Sealstone needs Node 24.15 or newer, but this is Node 20.20.2.\n";
+const SENTENCE = "Sealstone needs Node 26 or newer, but this is Node 20.20.2.\n";
 
 function runAsNode20(directory: string, ...args: readonly string[]) {
   const env = { ...process.env, TMPDIR: directory };
