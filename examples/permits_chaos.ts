@@ -43,7 +43,7 @@ function request({ call }: ClientContext, name: keyof typeof METHODS, input: Inp
   });
 }
 
-/** The staff of the first organisation work for the second one once the faults have ended. */
+/** Uses the API of one member during the faults, and that of `after` from then on. A member that has left or equivocated may be out. */
 const staffOf = (during: number, after = during) =>
   async function staff(context: ClientContext): Promise<void> {
     const { random, isRunning, isHealed } = context;
@@ -54,11 +54,12 @@ const staffOf = (during: number, after = during) =>
   };
 
 /** Signs slots of random bytes, past the checks of the API and the SDK. No validator may stop, or change an answer. */
-async function faultyMember({ urls, chainId, members, random, signal, isHealed }: ClientContext): Promise<void> {
-  const client = createClient({ url: urls[1], chainId, account: members[1] });
+async function faultyMember({ urls, chainId, accounts, random, signal, isHealed }: ClientContext): Promise<void> {
+  const client = createClient({ url: urls[2], chainId, account: accounts[2] });
   while (!signal.aborted && (!isHealed() || arbitraryOperations === 0)) {
-    const hex = Buffer.from(random.bytes(32)).toString("hex");
-    const index = application.id + 256 * random.below(5);
+    // With a length of 33 and this ending, the bytes may even pass for a grant.
+    const hex = `${Buffer.from(random.bytes(30)).toString("hex")}0${random.below(4)}00`;
+    const index = application.id + 256 * random.pick([0, random.below(5)]);
     const slot = {
       kind: 128,
       flags: 0,
@@ -100,7 +101,7 @@ await test("the registry is linearizable", async (t) => {
     scenario: new URL("./permits_scenario.yaml", import.meta.url),
     application: new URL("./permits_next.ts", import.meta.url),
     setUp,
-    clients: [staffOf(0, 4), staffOf(1), staffOf(2), staffOf(3), faultyMember],
+    clients: [staffOf(0, 4), staffOf(1, 2), staffOf(2), staffOf(3), faultyMember],
     checkers: { registry: (history) => registry(history.map((call) => ({ ...call, output: withoutNumber(call.output) }))), numbers },
     report: "chaos.html",
   });

@@ -1,4 +1,4 @@
-/** Runs the project of `sealstone init --replica` from the installed package: on Node, and then with the same data on Deno. */
+/** Runs the projects of `sealstone init --replica` and `init --sql` from the installed package: on Node, and then with the same data on Deno. */
 
 import { deepStrictEqual } from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -6,27 +6,69 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { findRuntime } from "../../command/runtimes.ts";
+import { ENGINE_PACKAGE } from "../../sqlite/build.ts";
 import { assert } from "../../types/assert.ts";
 import { choosePortRange } from "../docs/sandbox.ts";
 import { DEADLINE_MS, type Project } from "./project.ts";
 
 const REPLICAS = 4;
 
-export async function checkReplicas(
-  project: Project,
-  { node, command }: { readonly node: string; readonly command: string },
-): Promise<void> {
-  await project.run(node, [command, "init", "kv", "--replica"]);
+interface Tools {
+  readonly node: string;
+  readonly command: string;
+}
+
+/** `use` gets the URLs of the four APIs, and the runtimes that have run the project so far, with this one last. */
+interface Template {
+  readonly folder: string;
+  readonly flag: string;
+  use(urls: readonly string[], runtimes: readonly string[]): Promise<void>;
+}
+
+const TEMPLATES: readonly Template[] = [
+  {
+    folder: "kv",
+    flag: "--replica",
+    async use(urls, runtimes) {
+      const [value, expected = null] = runtimes.toReversed();
+      const written = await fetch(`${urls[0]}/key`, { method: "PUT", body: JSON.stringify({ value, expected }) });
+      deepStrictEqual([written.status, await written.json()], [200, { value }]);
+      deepStrictEqual(await (await fetch(`${urls[1]}/key`)).json(), { value });
+    },
+  },
+  {
+    folder: "registry",
+    flag: "--sql",
+    async use(urls, runtimes) {
+      const written = await fetch(`${urls[0]}/permits/ada/${runtimes.at(-1)}`, { method: "PUT" });
+      deepStrictEqual([written.status, await written.json()], [200, { number: runtimes.length }]);
+      const { permits } = (await (await fetch(`${urls[1]}/permits/ada`)).json()) as { readonly permits: { readonly title: string }[] };
+      deepStrictEqual(
+        permits.map(({ title }) => title),
+        runtimes.toSorted(),
+      );
+    },
+  },
+];
+
+export async function checkReplicas(project: Project, tools: Tools): Promise<void> {
+  // The registry's package.json names the engine. One folder up, both projects share the installed package.
+  await project.run(tools.node, [tools.command, "install", ENGINE_PACKAGE]);
+  for (const template of TEMPLATES) await checkTemplate(project, tools, template);
+}
+
+async function checkTemplate(project: Project, { node, command }: Tools, { folder, flag, use }: Template): Promise<void> {
+  await project.run(node, [command, "init", folder, flag]);
   const deno = findRuntime("deno");
   assert(deno !== undefined, "npm brings Deno along");
   const ports = { API_PORT: `${await choosePortRange()}`, NODE_PORT: `${await choosePortRange()}` };
   const starts = [
-    { program: node, args: ["start.ts"], expected: null, value: "node" },
-    { program: deno.executable, args: ["run", "-A", "--node-modules-dir=manual", "start.ts"], expected: "node", value: "deno" },
+    { program: node, args: ["start.ts"], runtimes: ["node"] },
+    { program: deno.executable, args: ["run", "-A", "--node-modules-dir=manual", "start.ts"], runtimes: ["node", "deno"] },
   ];
-  for (const { program, args, expected, value } of starts) {
+  for (const { program, args, runtimes } of starts) {
     const child = spawn(program, args, {
-      cwd: join(project.folder, "kv"),
+      cwd: join(project.folder, folder),
       env: { ...project.env, ...ports },
       stdio: ["ignore", "pipe", "inherit"],
       timeout: DEADLINE_MS,
@@ -37,9 +79,7 @@ export async function checkReplicas(
       const urls: string[] = [];
       for await (const line of createInterface({ input: child.stdout })) if (urls.push(line.split(" ").at(-1) ?? "") === REPLICAS) break;
       assert(urls.length === REPLICAS, "four replicas start");
-      const written = await fetch(`${urls[0]}/key`, { method: "PUT", body: JSON.stringify({ value, expected }) });
-      deepStrictEqual([written.status, await written.json()], [200, { value }]);
-      deepStrictEqual(await (await fetch(`${urls[1]}/key`)).json(), { value });
+      await use(urls, runtimes);
     } finally {
       child.stdout.resume();
       child.kill();

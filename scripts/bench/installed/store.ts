@@ -9,6 +9,7 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { messageOf } from "../../../command/failure.ts";
+import { ENGINE_PACKAGE } from "../../../sqlite/build.ts";
 import { choosePortRange } from "../../docs/sandbox.ts";
 import { readThreadTimes, usageBetween } from "../thread_times.ts";
 import type { Load } from "./load.ts";
@@ -114,6 +115,8 @@ export async function whenReady<Result>(servers: readonly Server[], signal: Abor
 export interface StoreProject {
   readonly folder: string;
   readonly flag: string;
+  /** The optional packages that it needs. */
+  readonly peers?: readonly string[];
   clientOf(url: string): StoreClient;
 }
 
@@ -131,6 +134,7 @@ export const REPLICAS: StoreProject = {
 export const REGISTRY: StoreProject = {
   folder: "registry",
   flag: "--sql",
+  peers: [ENGINE_PACKAGE],
   clientOf: (url) => ({
     name: "HTTP",
     write: (key, value) => callJson("PUT", `${url}/permits/${key}/${value}`),
@@ -138,7 +142,10 @@ export const REGISTRY: StoreProject = {
   }),
 };
 
-export const initStore = ({ sealstone }: Workspace, { folder, flag }: StoreProject) => sealstone(`init ${folder} ${flag}`);
+export async function initStore({ sealstone }: Workspace, { folder, flag, peers = [] }: StoreProject): Promise<void> {
+  for (const peer of peers) await sealstone(`install ${peer}`);
+  await sealstone(`init ${folder} ${flag}`);
+}
 
 /** Runs `node start.ts` without a network, in the project that `initStore` has written. */
 export async function startStore(
