@@ -48,7 +48,7 @@ export function createReplies(session: Session, resumeBare: Resume) {
     if (apis.length === 0 || !operationCodes.includes(OPERATION_CODES.ok))
       return result.proven === "none" && parts?.some(declaresReply) === true ? withProve({ ...result }, again) : result;
     reader ??= import("./reply_reader.ts").then(({ createReplyReader }) => createReplyReader(session));
-    const read = await (await reader)({ result, apis, due, signal: options.signal });
+    const read = await (await reader)({ result, apis, due, bytes: transaction.bytes, signal: options.signal });
     if (read.ok) {
       const replies = (parts?.map(({ first }) => first) ?? [...operationCodes.keys()]).map((slot) => read.bySlot.get(slot));
       return withProve({ ...result, replies, reply: replies.find((each) => each !== undefined) }, again);

@@ -2,8 +2,11 @@
 
 import { verifyReplies } from "../../crypto/reply_proof.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { operationRunsOf } from "../../types/modules/long_operation.ts";
 import { replyRouteOf, type ShownReply } from "../../types/rpc/reply_route.ts";
 import { t } from "../../types/schema/index.ts";
+import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
+import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
 import { verifyHeader } from "../certified_header.ts";
 import { rememberingBls } from "../runtime_bls.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
@@ -15,8 +18,9 @@ import type { EncodedOperations } from "./transactions.ts";
 interface Wanted {
   readonly result: Pick<Receipt, "hash" | "height" | "proven" | "part" | "status">;
   readonly apis: readonly ModuleApi[];
-  /** The operations that must have a reply. Undefined if they are unknown. */
+  /** The operations that must have a reply. Undefined if only `bytes` can tell. */
   readonly due: EncodedOperations["parts"] | undefined;
+  readonly bytes: Uint8Array;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -44,15 +48,29 @@ export function createReplyReader({ nodes }: Session): (wanted: Wanted) => Promi
     return own.ok ? own : nodes.ask(async (node) => decode(await askNode(node, { api, result, signal }), api, wanted), signal);
   }
 
-  return async (wanted) => {
+  return async (given) => {
+    const wanted = { ...given, due: given.due ?? dueIn(given) };
     const bySlot = new Map<number, unknown>();
     for (const api of wanted.apis) {
+      if (wanted.due?.some((part) => part.api === api) === false) continue;
       const own = await read(api, wanted);
       if (!own.ok) return own;
       for (const [slot, reply] of own.bySlot) bySlot.set(slot, reply);
     }
     return { ok: true, bySlot };
   };
+}
+
+/** Undefined for an encrypted transaction, whose bytes do not show its operations. */
+function dueIn({ bytes, apis, result: { part, status } }: Wanted): Wanted["due"] {
+  const open = signedTransactionCodec.decode(bytes);
+  if (!open.ok) return undefined;
+  return operationRunsOf(open.value.payload.operations).flatMap(({ first: slot, long }) => {
+    const api = apis.find(({ id }) => id === long?.module);
+    const first = slot - (part?.first ?? 0);
+    const hasReply = api !== undefined && long !== undefined && schemaOf(api, long.operation) !== undefined;
+    return hasReply && status.operationCodes[first] === OPERATION_CODES.ok ? { first, api } : [];
+  });
 }
 
 async function askNode(
@@ -66,11 +84,13 @@ async function askNode(
   const { replies, proof } = answer.value;
   if (prove === 0 || replies.length === 0) return { ok: true, replies };
   if (proof === undefined) return fail("malformedProof");
-  // A reply never changes, so a header of any age proves it.
+  // A reply never changes, so a header of any age proves it, unless it is from before that block.
   const known = await light.trustOf(proof);
   if (!known.ok) return withAdvice(known);
   const header = verifyHeader(proof, { ...known.trust, bls: rememberingBls(known.trust.bls) });
   if (typeof header === "string") return fail(header);
+  // Validators that had been replaced by then could otherwise invent it.
+  if (header.executedHeight < height) return fail("otherBlock");
   const isProven = verifyReplies({ root: header.executedRoot, api, transaction, height, replies, proof });
   return isProven ? { ok: true, replies } : fail("wrongRoot");
 }

@@ -31,7 +31,8 @@ const textOf = (reply) => reply?.copies[0].text;
 function lying(change, { isAlone }) {
   async function through(url, init) {
     const response = await fetch(url.replace("/liar", ""), init);
-    return url.includes("/liar") && url.includes("/replies") && response.ok ? Response.json(change(await response.json())) : response;
+    const isChanged = url.includes("/liar") && url.includes("/replies") && response.ok;
+    return isChanged ? Response.json(await change(await response.json())) : response;
   }
   return connect({ url: [`${node.rpcUrl}/liar`, ...(isAlone ? [] : [node.rpcUrl])], account: accounts[1], fetch: through });
 }
@@ -92,14 +93,15 @@ t.test("RE5: send, resume and a later proof have the replies too", async (t) => 
 
 t.test("RE5: a node that changes, swaps, withholds or replays a reply is caught, and the next node is asked", async (t) => {
   const earlier = await client.notes.add(noteOf("old"));
-  const old = await jsonOf(node, `modules/notes/replies?transaction=${earlier.hash}&height=${earlier.height}&prove=1`);
+  const proveEarlier = () => jsonOf(node, `modules/notes/replies?transaction=${earlier.hash}&height=${earlier.height}&prove=1`);
+  const old = await proveEarlier();
   const mapped = (change) => (json) => ({ ...json, replies: json.replies.map(change) });
   const lies = {
     "a false reply": mapped((reply) => ({ ...reply, json: reply.json.replace(/"number":\d+/, '"number":0') })),
     "swapped replies": mapped((reply, at, all) => ({ ...reply, slot: all[1 - at].slot })),
     "no proof": ({ replies }) => ({ replies }),
     "no reply": () => ({ replies: [] }),
-    "another transaction's": () => old,
+    "another transaction's": proveEarlier,
     "a false certificate": (json) => ({ ...json, proof: { ...json.proof, certificate: old.proof.certificate } }),
   };
   for (const [what, lie] of Object.entries(lies)) {
@@ -113,6 +115,18 @@ t.test("RE5: a node that changes, swaps, withholds or replays a reply is caught,
     const unfinished = { ok: false, type: "unfinished", reason: "noReply", advice: /do not send it again/ };
     t.match(await both(lying(lie, { isAlone: true })), [unfinished, unfinished], what);
   }
+  const early = await lying(() => old, { isAlone: true }).notes.add(noteOf("a"), { sealed: false });
+  t.match(early, { reason: "noReply", advice: /otherBlock/ }, "a header from before the block is refused as such");
+});
+
+t.test("RE5: a node that hides the reply from a resumed open call is passed over", async (t) => {
+  const stored = [];
+  const options = { sealed: false, join: {}, onSigned: ({ bytes, part }) => stored.push({ bytes, part }) };
+  await Promise.all([client.notes.touch({}, options), client.notes.add(noteOf("kept"), options)]);
+  const resumeAll = (own) => Promise.all(stored.map(async ({ bytes, part }) => textOf((await own.resume(bytes, { part })).reply)));
+  const hide = () => ({ replies: [] });
+  t.strictSame(await resumeAll(lying(hide, { isAlone: false })), [undefined, "kept"]);
+  t.strictSame(await resumeAll(lying(hide, { isAlone: true })), [undefined, undefined]);
 });
 
 t.test("RE5: after noReply, retry gets the reply and runs nothing again", async (t) => {

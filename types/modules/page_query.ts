@@ -26,7 +26,7 @@ export type PageResult =
   /** The handler, its work or `pageOf` has failed. */
   | { readonly ok: false; readonly reason: "threw"; readonly error: unknown };
 
-const UNPROVABLE = ["tables", "bank"];
+const UNPROVABLE = ["tables", "bank", "members"];
 
 /** The application must have a database and this query. A handler that catches a failure still fails. */
 export function queryOnPages(
