@@ -49,6 +49,8 @@ export const define = (later?: { version: number; previous: DefinedApplication; 
       issue({ owner, title }, context) {
         const { db, sender, members, reply } = context;
         if (roleOf(context) === "none") return "forbidden";
+        // The first page of `list` begins after "", so nobody would see such a permit.
+        if (title === "") return "taken";
         const sql = "INSERT INTO permits (owner, title, issuer) VALUES (?, ?, ?) ON CONFLICT DO NOTHING RETURNING number";
         const issued = db.get<{ number: number }>(sql, owner, title, members.of(sender) ?? "");
         if (issued === undefined) return "taken";

@@ -16,14 +16,17 @@ export async function serve({ client, application, port }: { client: Client; app
 
   async function route(
     permits: ModuleClient<typeof Permits>,
-    { method, url }: IncomingMessage,
+    { method, url = "" }: IncomingMessage,
     body: Uint8Array,
   ): Promise<Result | undefined> {
-    const { pathname, searchParams } = new URL(`http://localhost${url}`);
-    const [kind, ...names] = pathname.slice(1).split("/").map(decodeURIComponent);
+    // `new URL` would resolve "%2e%2e", and so lead from /permits to /roles behind a proxy that guards those.
+    const [path = "", ...query] = url.split("?");
+    const [, kind, ...names] = path.split("/").map(decodeURIComponent);
+    if (names.includes("")) return undefined;
     const [owner = "", title = "", name = ""] = names;
     const request = `${method} ${kind} ${names.length}`;
-    if (request === "GET permits 1") return permits.list({ owner, after: searchParams.get("after") ?? "" }, { linearizable: true });
+    if (request === "GET permits 1")
+      return permits.list({ owner, after: new URLSearchParams(query.join("?")).get("after") ?? "" }, { linearizable: true });
     if (request === "PUT permits 2") return permits.issue({ owner, title });
     if (request === "DELETE permits 2") return permits.revoke({ owner, title });
     if (request === "PUT permits 3") return permits.attach({ owner, title, name, body });
@@ -53,7 +56,7 @@ export async function serve({ client, application, port }: { client: Client; app
     );
     const [type, data] =
       body instanceof Uint8Array ? ["application/octet-stream", body] : ["application/json", `${JSON.stringify(body)}\n`];
-    response.writeHead(status, { "Content-Type": type }).end(data);
+    response.writeHead(status, { "Content-Type": type, "X-Content-Type-Options": "nosniff" }).end(data);
   });
   await once(server.listen(port, "127.0.0.1"), "listening");
   return { url: `http://127.0.0.1:${(server.address() as { port: number }).port}`, stop: () => server.close().closeAllConnections() };
