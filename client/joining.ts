@@ -46,6 +46,8 @@ export interface Shareable {
 const JOINED_SLOTS_MAX = 63;
 /** The most that a ciphertext may always have (GW20). */
 const JOINED_GAS_MAX = ENTRY_GAS * laneEntriesOf(ENTRIES_CLASS_MAX);
+/** CL67: open calls on a database need no size class. Such a transaction has an eighth of a block's gas, and two blocks are under way. */
+export const DATABASE_LIMITS = { sizeMax: 8 * JOINED_SLOTS_MAX, underWayMax: 16 } as const;
 /** Why a transaction may be left unsigned because of its size or of one call. Any other reason holds for each call alone too. */
 const PARTING_REASONS: readonly unknown[] = [
   "tooManyOperations",
@@ -116,13 +118,14 @@ export function sizeClassOf(
   return Math.max(bySlots, Math.ceil(Math.log2(gas / ENTRY_GAS)));
 }
 
-/** Returns a function that gives each call the result of the transaction in which it was sent. The sender's queue bounds what is under
- *  way (CL25). */
+/** Returns a function that gives each call the result of the transaction in which it was sent. By default the sender's queue bounds what
+ *  is under way (CL25). */
 export function createCallJoiner<Call extends Joinable, Result extends { readonly type: string; readonly reason?: string | undefined }>(
   send: (calls: readonly Call[], how: { readonly canPart: boolean }) => Promise<Result>,
+  limits: Readonly<Record<"sizeMax" | "underWayMax", number>> = { sizeMax: JOINED_SLOTS_MAX, underWayMax: Number.POSITIVE_INFINITY },
 ): (call: Call) => Promise<Result> {
   const needsParting = ({ type, reason }: Result): boolean => type === "notSent" && PARTING_REASONS.includes(reason);
-  return createJoiner({ sizeMax: JOINED_SLOTS_MAX, underWayMax: Number.POSITIVE_INFINITY, send, needsParting });
+  return createJoiner({ ...limits, send, needsParting });
 }
 
 /** The status that the part would have had alone. Its height, position and fee are those of the whole. */

@@ -1,7 +1,17 @@
 /** CL66: decides for each call of `createClient` whether it may share a transaction, and takes it through the joiner if so. */
 
 import { GAS_DEFAULT } from "../../types/fees/work.ts";
-import { canShare, createCallJoiner, hasModules, hasOrder, isJoining, joinedSizeOf, type Part, type Shareable } from "../joining.ts";
+import {
+  canShare,
+  createCallJoiner,
+  DATABASE_LIMITS,
+  hasModules,
+  hasOrder,
+  isJoining,
+  joinedSizeOf,
+  type Part,
+  type Shareable,
+} from "../joining.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { OperationResult, TransactionOptions } from "./interface.ts";
 import { createLimiter } from "./limiter.ts";
@@ -13,8 +23,8 @@ import { callOf } from "./turns.ts";
 
 interface Joining {
   readonly session: Session;
-  /** `chainHasParts`: as of the last draft, and true before the first. */
-  readonly single: { readonly send: SendSingle; chainHasParts(): boolean };
+  /** Both functions are as of the last draft, and true before the first. */
+  readonly single: { readonly send: SendSingle; chainHasParts(): boolean; chainCanSeal(): boolean };
   readonly shares: Shares;
 }
 
@@ -30,7 +40,10 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
   const { session, single } = joining;
   const inHeavyTurn = createLimiter(HEAVY_UNDER_WAY_MAX);
 
-  function sendMembers(members: readonly Member[], { canPart, isOpen }: Readonly<Record<"canPart" | "isOpen", boolean>>) {
+  function sendMembers(
+    members: readonly Member[],
+    { canPart, isOpen, isBounded }: Readonly<Record<"canPart" | "isOpen" | "isBounded", boolean>>,
+  ) {
     const [only] = members;
     if (only !== undefined && members.length === 1 && only.hasLeft !== true) {
       only.isAlone = true;
@@ -42,7 +55,7 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     const withParts = canPart && hasModules(slots) && (single.chainHasParts() || isSafeOnlyApart);
     const send = () => sendShared(single.send, members, { canPart, withParts, isOpen });
     // CL25: an order waits only in the queue that knows its age.
-    return withParts && !hasOrder(slots) ? inHeavyTurn(send) : send();
+    return withParts && !isBounded && !hasOrder(slots) ? inHeavyTurn(send) : send();
   }
 
   function mayJoin(call: Shareable, { parts }: EncodedOperations, options: TransactionOptions): boolean {
@@ -58,19 +71,33 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     return isAsked || (isDeclared && single.chainHasParts());
   }
 
-  const joinerOf = ({ isOpen }: { readonly isOpen: boolean }): Join =>
-    createCallJoiner((members: readonly Member[], { canPart }) => sendMembers(members, { canPart, isOpen }));
-  const joiners = { open: joinerOf({ isOpen: true }), reserved: joinerOf({ isOpen: false }), heavy: joinerOf({ isOpen: false }) };
+  const joinerOf = ({ isOpen, limits }: { readonly isOpen: boolean; readonly limits?: typeof DATABASE_LIMITS }): Join =>
+    createCallJoiner(
+      (members: readonly Member[], { canPart }) => sendMembers(members, { canPart, isOpen, isBounded: limits !== undefined }),
+      limits,
+    );
+  const joiners = {
+    open: joinerOf({ isOpen: true }),
+    reserved: joinerOf({ isOpen: false }),
+    heavy: joinerOf({ isOpen: false }),
+    database: joinerOf({ isOpen: true, limits: DATABASE_LIMITS }),
+  };
+
+  function joinerFor({ slots, parts }: EncodedOperations, { sealed, join }: TransactionOptions): Join {
+    const hasGroup = (join || undefined)?.group !== undefined;
+    if (!(sealed ?? single.chainCanSeal()) && !hasGroup && parts.every(({ api }) => api?.database !== undefined)) return joiners.database;
+    if (sealed === false) return joiners.open;
+    // CL68: beside modules' operations, which a group may have too, a payment or an order would lose its reserved work.
+    return hasModules(slots) || hasGroup ? joiners.heavy : joiners.reserved;
+  }
+
   return async (encoded, options) => {
     const declaredGas = encoded.parts.reduce((sum, { api, gas = GAS_DEFAULT }) => sum + (api === undefined ? 0 : gas), 0);
     const call = { slots: encoded.slots, spareSlots: options.spareSlots, declaredGas };
     const othersReady = callOf(options)?.ready();
     if (!mayJoin(call, encoded, options)) return single.send(encoded, options);
     if (othersReady !== undefined) await othersReady;
-    // CL68: beside modules' operations, which a group may have too, a payment or an order would lose its reserved work.
-    const isHeavy = hasModules(encoded.slots) || (options.join || undefined)?.group !== undefined;
-    const join = options.sealed === false ? joiners.open : isHeavy ? joiners.heavy : joiners.reserved;
-    return takePart(joining, join, { encoded, options, size: joinedSizeOf(call) });
+    return takePart(joining, joinerFor(encoded, options), { encoded, options, size: joinedSizeOf(call) });
   };
 }
 

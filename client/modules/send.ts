@@ -104,6 +104,7 @@ function createSingleSender(session: Session) {
   });
   const inPriorityTurn = createLimiter(PRIORITY_IN_FLIGHT_MAX);
   let chainHasParts = true;
+  let chainCanSeal = true;
 
   const sendAsIs: SendAsIs = async (operations, options) => {
     const encoded = encodeOperations(operations, { isAtomic: false });
@@ -116,6 +117,7 @@ function createSingleSender(session: Session) {
     if (!drafted.ok) return notSent(drafted);
     const { draft } = drafted;
     chainHasParts = draft.chainHasParts;
+    chainCanSeal = drafted.canSeal;
     const signed = await sign(draft, options);
     if (!signed.ok) return notSent(signed);
     const how = { parts: encoded.parts, codes, prove };
@@ -166,7 +168,7 @@ function createSingleSender(session: Session) {
   };
 
   const hasSent = (transaction: object): boolean => sentWith.get(transaction)?.parts !== undefined;
-  return { send, sendAsIs, resume, hasSent, chainHasParts: () => chainHasParts };
+  return { send, sendAsIs, resume, hasSent, chainHasParts: () => chainHasParts, chainCanSeal: () => chainCanSeal };
 }
 
 function findOptionsError({ signer }: Session, options: TransactionOptions): Failure | undefined {
@@ -190,7 +192,7 @@ interface Drafting {
   readonly options: Parameters<SendAsIs>[1] & SendingOptions;
 }
 
-type Drafted = { readonly ok: true; readonly draft: Draft } | Failure;
+type Drafted = { readonly ok: true; readonly draft: Draft; readonly canSeal: boolean } | Failure;
 
 const draftWith = (drafting: Drafting): Promise<Drafted> =>
   askCurrent(drafting.session, (node) => draftAt(node, drafting), {
@@ -210,10 +212,7 @@ async function draftAwake(drafting: Drafting, wake: Wake, { isAgain } = { isAgai
 }
 
 /** CL13: another node is asked for a draft only while nothing is signed, so an operation never gets two nonces. */
-async function draftAt(
-  node: Node,
-  { session, senders, encoded, options }: Drafting,
-): Promise<{ readonly ok: true; readonly draft: Draft } | Failure> {
+async function draftAt(node: Node, { session, senders, encoded, options }: Drafting): Promise<Drafted> {
   const { signer: account } = session;
   if (account === undefined) return fail("noAccount");
   const { chainId, genesis } = node.chain;
@@ -248,7 +247,7 @@ async function draftAt(
     withdrawn: options.withdrawn,
   });
   if ("type" in draft) return withAdvice(draft);
-  if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft };
+  if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft, canSeal };
   draft.release();
   if (isConsortium(genesis)) return fail("unknownSender", NOT_MEMBER.advice);
   const advice = `The account ${account.id} does not exist yet. Have somebody pay it first; on a testnet, use the faucet.`;

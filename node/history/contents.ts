@@ -17,7 +17,8 @@ import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, type TransactionHash, ZERO_HASH } from "../../types/ids.ts";
 import { hasAccountField } from "../../types/markets/market_operation.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
-import { isLongKind } from "../../types/modules/long_operation.ts";
+import { isLongKind, LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
+import { mayNameAccount } from "../../types/modules/operation_text.ts";
 import { labelOf, sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import type { DecryptionResult, KeyId, SealingBackend } from "../../types/sealing/sealing.ts";
 import { shownOperations } from "../../types/transactions/operation_json.ts";
@@ -125,13 +126,15 @@ export function accountsOf(content: TransactionContent, apis?: readonly ModuleAp
 export function readAccounts(content: TransactionContent, apis: readonly ModuleApi[] | undefined, sink: AccountSink): void {
   const { account: sender = content.sender, operations } = content;
   if (sender !== NO_ACCOUNT) sink.add(sender);
-  let hasLong = false;
+  let mustDecode = false;
   for (let at = 0; operations !== undefined && at < operations.length; at += OPERATION_BYTES) {
     const kind = operations[at] as number;
-    if (apis !== undefined && isLongKind(kind)) hasLong = true;
-    else if (hasAccountField(kind) && isAccountAt(operations, at + ACCOUNT_AT)) sink.addAt(operations, at + ACCOUNT_AT);
+    if (apis !== undefined && isLongKind(kind)) {
+      const head = { module: operations[at + SLOT.module] as number, operation: operations[at + SLOT.operation] as number };
+      mustDecode ||= kind === LONG_KINDS.head && mayNameAccount(head, apis);
+    } else if (hasAccountField(kind) && isAccountAt(operations, at + ACCOUNT_AT)) sink.addAt(operations, at + ACCOUNT_AT);
   }
-  for (const { fields, accounts: named } of hasLong && operations ? shownOperations(slotsOf(operations), apis) : []) {
+  for (const { fields, accounts: named } of mustDecode && operations ? shownOperations(slotsOf(operations), apis) : []) {
     if (fields.slots !== undefined) for (const account of named) if (account !== NO_ACCOUNT) sink.add(account);
   }
 }

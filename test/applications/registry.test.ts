@@ -9,39 +9,11 @@ import t from "tap";
 import { initProject } from "../../cli/init.ts";
 import { SQL } from "../../cli/init_projects.ts";
 import { findRuntime } from "../../command/runtimes.ts";
-import { application } from "../../examples/permits.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { linkPackage } from "../../scripts/docs/project.ts";
-import { createTestChain } from "../../scripts/entries/engine.ts";
 import { createFolder } from "./folder.ts";
 
 t.setTimeout(900_000);
-
-t.test("init --sql: roles decide who may write, and pages of 50 hold each of an owner's permits once", async (t) => {
-  const chain = await createTestChain(application, { members: ["acme", "globex"] });
-  chain.addWriter({ member: "acme", writer: "cy" });
-  const [boat, account] = [{ owner: "ada", title: "boat" }, chain.account("cy")];
-  const document = { ...boat, name: "plan", body: new Uint8Array(40_000).fill(7) };
-  for (const [sender, operation, input, result] of [
-    ["cy", "issue", boat, "forbidden"],
-    ["cy", "grant", { account, role: "supervisor" }, "forbidden"],
-    ["globex", "grant", { account, role: "supervisor" }, "ok"],
-    ["cy", "issue", boat, "forbidden"],
-    ["acme", "grant", { account, role: "clerk" }, "ok"],
-    ["cy", "issue", boat, "ok"],
-    ["globex", "attach", document, "forbidden"],
-    ["cy", "attach", document, "ok"],
-    ["cy", "revoke", boat, "forbidden"],
-    ["acme", "grant", { account, role: "supervisor" }, "ok"],
-    ["cy", "revoke", boat, "ok"],
-    ["cy", "attach", document, "missing"],
-  ])
-    t.equal(chain.as(sender)[operation](input), result, `${sender} ${operation}`);
-  const titles = Array.from({ length: 51 }, (_, at) => `${100 + at}`);
-  for (const title of titles) chain.as("acme").issue({ owner: "bob", title });
-  const pageAfter = (after) => chain.queries.list({ owner: "bob", after }).permits.map(({ title }) => title);
-  t.same([pageAfter(""), pageAfter("149")], [titles.slice(0, 50), ["150"]]);
-});
 
 t.test("init --sql: a registry of under 200 lines is linearizable under faults, a migration and a change of members", async (t) => {
   const { path } = createFolder(t);

@@ -132,3 +132,11 @@ t.test("GW12: calls with too little gas for their pages are repeated, and each r
   t.ok(new Set(results.map(({ height }) => height)).size > 1);
   t.equal((await library.count({}, PROVE)).value.count, before + 20);
 });
+
+t.test("CL67: open calls on a database share large transactions, and no encrypted call is among them", async (t) => {
+  const lend = (options) => (_, book) => library.lend({ reader: options === OPEN ? "open" : "sealed", book }, options);
+  const [open, sealed] = await Promise.all([OPEN, {}].map((options) => Promise.all(Array.from({ length: 150 }, lend(options)))));
+  const sizesOf = (results) => [...Map.groupBy(results, ({ ok, hash }) => ok && hash).values()].map(({ length }) => length);
+  t.same([sizesOf(open), sizesOf(sealed)], [[120, 30], new Array(10).fill(15)]);
+  t.same([...new Set(sealed.map(({ status }) => status.lane))], ["sealed"]);
+});

@@ -4,15 +4,10 @@
  *  Continuation: kind 129, flags, 2 zero bytes, 52 bytes of payload, 8 zero bytes. */
 
 import { assert } from "../assert.ts";
+import { toHex } from "../bytes.ts";
+import type { AccountId } from "../ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../limits.ts";
-import {
-  OPERATION_BYTES,
-  OPERATION_FLAG_LINKED,
-  type Operation,
-  operationFromSsz,
-  operationToSsz,
-  operationType,
-} from "../transactions/transaction.ts";
+import { OPERATION_BYTES, OPERATION_FLAG_LINKED, type Operation, operationToSsz, operationType } from "../transactions/transaction.ts";
 
 export const LONG_KINDS = { head: 128, continuation: 129 } as const;
 
@@ -22,6 +17,11 @@ export const SLOT = { kind: 0, flags: 1, module: 2, operation: 3, length: 4, hea
 const HEAD_BYTES = SLOT.payloadEnd - SLOT.headPayload;
 const CONTINUATION_BYTES = SLOT.payloadEnd - SLOT.payload;
 export const LONG_PAYLOAD_BYTES_MAX = HEAD_BYTES + (TRANSACTION_OPERATIONS_MAX - 1) * CONTINUATION_BYTES;
+
+/** Where the fields of an `Operation` lie that carry payload. Reading them in place is several times as fast as the codec. */
+const FIELDS = { asset: 4, account: 8, amount: 40 } as const;
+const scratch = /* @__PURE__ */ new Uint8Array(OPERATION_BYTES);
+const scratchView = /* @__PURE__ */ new DataView(scratch.buffer);
 
 export interface LongOperation {
   readonly module: number;
@@ -48,25 +48,29 @@ export function encodeLongOperation({ module, operation, payload }: LongOperatio
   assert(module >>> 0 === module && module <= 255, "a module id is one byte");
   assert(operation >>> 0 === operation && operation <= 255, "an operation number is one byte");
   assert(payload.length <= LONG_PAYLOAD_BYTES_MAX, "a payload fits one transaction");
-  let taken = 0;
-  return Array.from({ length: slotCountOf(payload.length) }, (_, index) => {
-    const slot = new Uint8Array(OPERATION_BYTES);
-    const header =
-      index === 0
-        ? [LONG_KINDS.head, 0, module, operation, payload.length & 0xff, payload.length >>> 8]
-        : [LONG_KINDS.continuation, 0, 0, 0];
-    const part = payload.subarray(taken, taken + SLOT.payloadEnd - header.length);
-    slot.set(header);
-    slot.set(part, header.length);
-    taken += part.length;
-    return operationFromSsz(operationType.deserialize(slot));
-  });
+  const slots: Operation[] = [];
+  for (let taken = 0; taken < payload.length || slots.length === 0;) {
+    const isHead = slots.length === 0;
+    const from = isHead ? SLOT.headPayload : SLOT.payload;
+    for (let at = from; at < SLOT.payloadEnd; at++) scratch[at] = payload[taken++] ?? 0;
+    if (isHead) scratchView.setUint16(SLOT.length, payload.length, true);
+    slots.push({
+      kind: isHead ? LONG_KINDS.head : LONG_KINDS.continuation,
+      flags: 0,
+      index: isHead ? module + 256 * operation : 0,
+      asset: scratchView.getUint32(FIELDS.asset, true),
+      account: toHex<AccountId>(scratch.subarray(FIELDS.account, FIELDS.amount)),
+      amount: scratchView.getBigUint64(FIELDS.amount, true) | (scratchView.getBigUint64(FIELDS.amount + 8, true) << 64n),
+      reference: 0,
+    });
+  }
+  return slots;
 }
 
 /** MK2: groups the slots of a transaction into operations. A run is a slot of a long kind and all continuations right behind it. */
 export function operationRunsOf(slots: readonly Operation[]): OperationRun[] {
   const runs: OperationRun[] = [];
-  for (let first = 0; first < slots.length; ) {
+  for (let first = 0; first < slots.length;) {
     const isLong = isLongKind((slots[first] as Operation).kind);
     let count = 1;
     while (isLong && slots[first + count]?.kind === LONG_KINDS.continuation) count++;

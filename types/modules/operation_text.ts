@@ -33,6 +33,13 @@ export function describeLongOperation(
   return undefined;
 }
 
+/** False if `describeLongOperation` finds no account in this operation, whatever its payload. It is far cheaper. */
+export const mayNameAccount = ({ module, operation }: Omit<LongOperation, "payload">, apis: readonly ModuleApi[]): boolean =>
+  apis.some(
+    ({ id, operations }) =>
+      id === module && Object.values(Object.values(operations)[operation]?.fields ?? {}).some(({ kind }) => kind.type === "account"),
+  );
+
 function describePlan(payload: Uint8Array): DescribedOperation | undefined {
   const signed = signedPlanCodec.decode(payload);
   if (!signed.ok) return undefined;
