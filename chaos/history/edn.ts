@@ -40,14 +40,10 @@ const plainFieldsOf: FieldsOf = ({ input, outcome, output, error }, edge) => {
  *  readers refuse duplicates. A map with such keys is written as a vector of pairs. */
 export const ednOf = (value: unknown): string => write(value, "file", 0);
 
-/** A text that differs for different plain data. Unlike EDN, it tells null from undefined. Throws TypeError for other values. */
-export const stateKeyOf = (value: unknown): string => write(value, "stateKey", 0);
-
 /** "equality" gives one text for all values that are equal to a reader of EDN. */
-type Purpose = "file" | "stateKey" | "equality";
+type Purpose = "file" | "equality";
 
 function write(value: unknown, purpose: Purpose, depth: number): string {
-  if (value === undefined && purpose === "stateKey") return "undefined";
   if (value === undefined || value === null) return "nil";
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "bigint") return purpose === "equality" ? `${value}` : `${value}N`;
@@ -64,7 +60,6 @@ function write(value: unknown, purpose: Purpose, depth: number): string {
   const keys = container.type === "map" ? container.entries.map(([key]) => key) : container.members;
   const texts = keys.map(inner);
   const areDistinct = (): boolean =>
-    purpose === "stateKey" ||
     new Set(purpose === "equality" ? texts : keys.map((key) => write(key, "equality", depth + 1))).size === keys.length;
   if (container.type !== "map")
     return container.type === "set" && areDistinct() ? `#{${ordered(texts).join(" ")}}` : `[${texts.join(" ")}]`;

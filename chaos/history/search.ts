@@ -1,29 +1,26 @@
 /** HC4 Searches for an order of calls that fits a model and real time. It is Lowe's just-in-time linearization ("Testing for
- *  linearizability", 2017): a depth-first walk through the ends of the calls, where a call takes effect only once an end needs it.
+ *  linearizability", 2017): a walk through the ends of the calls, where a call takes effect only once an end needs it.
+ *
+ *  Most calls take effect in the order of their ends, and any other choice is a detour. The walk prefers few detours, as a limited
+ *  discrepancy search does (Harvey and Ginsberg, 1995). Depth first, it would try every order of later calls before it mends an early one.
  *
  *  Two rules keep it small. A call that fits a state and can leave it alone no longer has to take effect, so reads cause no branch. And a
  *  configuration is skipped if an earlier one had the same state, owed no more and had used no more, so calls of unknown outcome seldom do. */
 
 import type { Call, History } from "./history.ts";
-
-/** States with the same key are equal. */
-export interface KeyedState {
-  readonly key: string;
-  readonly value: unknown;
-}
+import type { Budget, KnownState } from "./states.ts";
 
 export interface SearchOptions {
-  readonly first: KeyedState;
+  readonly first: KnownState;
   /** The states that the call can lead to. None if it cannot have its output in this state. */
-  readonly step: (state: KeyedState, call: Call) => readonly KeyedState[];
-  /** The search subtracts what it uses, and ends below 0. */
-  readonly budget: { steps: number };
+  readonly step: (state: KnownState, call: Call) => readonly KnownState[];
+  readonly budget: Budget;
   /** Whether a call that was ok must take effect. Any other may. */
   readonly isRequired: (call: Call) => boolean;
 }
 
 /** `last` is the first call at whose end no order is left. */
-export type SearchResult = { readonly type: "ordered" | "exhausted" } | { readonly type: "impossible"; readonly last: Call };
+export type SearchResult = { readonly type: "ordered" | "unfinished" } | { readonly type: "impossible"; readonly last: Call };
 
 /** The moment just before a call that was ok ends. */
 export interface Moment {
@@ -46,17 +43,23 @@ interface Entry {
 interface Configuration {
   /** The index of its moment. */
   readonly at: number;
-  readonly state: KeyedState;
+  readonly state: KnownState;
   /** The open calls that must still take effect. */
   readonly owed: bigint;
   /** The open calls that have changed the state. */
   readonly used: bigint;
+  /** The last one before it with the same moment and state. */
+  earlier: Configuration | undefined;
+  /** The lowest goes first: `DETOUR_MOMENTS` for each detour, less one for each moment. */
+  rank: number;
   /** Its likeliest successor has been tried. */
   isTried: boolean;
 }
 
 /** A configuration stays in memory, so this makes the budget a limit of memory too. */
 const CONFIGURATION_STEPS = 10;
+const COMPARISONS_PER_STEP = 8;
+const DETOUR_MOMENTS = 8;
 
 /** Failed calls are left out. */
 export function momentsOf(history: History): readonly Moment[] {
@@ -82,55 +85,114 @@ export function momentsOf(history: History): readonly Moment[] {
   });
 }
 
-export function search(moments: readonly Moment[], { first, step, budget, isRequired }: SearchOptions): SearchResult {
-  const seen: Map<string, Configuration[]>[] = [];
-  const stack: Configuration[] = [];
+export class Search {
+  readonly #moments: readonly Moment[];
+  readonly #options: SearchOptions;
+  /** By moment and state, the newest configuration. */
+  readonly #seen: Map<KnownState, Configuration>[] = [];
+  /** By rank, those with successors to try. The newest goes first. */
+  readonly #waiting = new Map<number, Configuration[]>();
+  #waitingCount = 0;
+  #lowestRank = 0;
 
-  function visit(next: Omit<Configuration, "isTried">): void {
-    const byState = seen[next.at] ?? new Map<string, Configuration[]>();
-    const others = byState.get(next.state.key) ?? [];
-    budget.steps -= 1 + (others.length >> 3);
-    if (others.some(({ owed, used }) => (owed & next.owed) === owed && (used & next.used) === used)) return;
-    const configuration = { at: next.at, state: next.state, owed: next.owed, used: next.used, isTried: false };
-    budget.steps -= CONFIGURATION_STEPS;
-    others.push(configuration);
-    seen[next.at] = byState.set(next.state.key, others);
-    stack.push(configuration);
+  constructor(moments: readonly Moment[], options: SearchOptions) {
+    this.#moments = moments;
+    this.#options = options;
+    this.#enter({ at: -1, state: options.first, owed: 0n, used: 0n, rank: 0 });
   }
 
-  /** The bits of those calls that do not fit the state as it is. */
-  const unfitOf = (entries: readonly Entry[], state: KeyedState): bigint =>
-    entries.reduce((bits, { call, bit }) => (step(state, call).some(({ key }) => key === state.key) ? bits : bits | bit), 0n);
-
-  function enter({ at, state, owed, used }: Omit<Configuration, "isTried">): void {
-    const required = moments[at]?.arrivals.filter(({ call }) => isRequired(call)) ?? [];
-    visit({ at, state, owed: owed | unfitOf(required, state), used });
+  /** The latest end in the history that it has reached, before its result. */
+  get reached(): number {
+    return this.#moments[this.#seen.length - 1]?.ending.call.ended ?? 0;
   }
 
-  function apply(from: Configuration, { call, bit }: Entry): void {
-    budget.steps--;
+  /** Goes on until the budget is below `stepsLeft`, or below 0. */
+  run(stepsLeft: number): SearchResult {
+    const { budget } = this.#options;
+    const floor = Math.max(0, stepsLeft);
+    while (this.#seen.length <= this.#moments.length) {
+      if (this.#waitingCount === 0) return { type: "impossible", last: (this.#moments[this.#seen.length - 1] as Moment).ending.call };
+      if (budget.steps < floor) return { type: "unfinished" };
+      this.#expand(this.#take());
+    }
+    return { type: "ordered" };
+  }
+
+  #expand(from: Configuration): void {
+    const { ending, open, unknown } = this.#moments[from.at] as Moment;
+    const isOwed = (from.owed & ending.bit) !== 0n;
+    if (from.isTried) {
+      // The call that ends next is tried first, and those of unknown outcome last.
+      for (let entry = unknown; entry !== undefined; entry = entry.previous) this.#apply(from, entry);
+      for (const entry of open) if (entry !== ending || !isOwed) this.#apply(from, entry);
+      return;
+    }
+    const isUsed = (from.used & ending.bit) !== 0n;
+    if (isOwed) this.#apply(from, ending);
+    else this.#enter(isUsed ? { ...from, used: from.used ^ ending.bit } : from);
+    // Once the ending call has taken effect, every other one can wait for the next moment.
+    if (isUsed) return;
+    from.isTried = true;
+    from.rank += DETOUR_MOMENTS;
+    this.#put(from);
+  }
+
+  #enter(from: Omit<Configuration, "earlier" | "isTried">): void {
+    const { state, used } = from;
+    const at = from.at + 1;
+    let { owed } = from;
+    for (const { call, bit } of this.#moments[at]?.arrivals ?? [])
+      if (this.#options.isRequired(call) && !this.#fits(state, call)) owed |= bit;
+    // The first to reach a moment is forgiven its detours, or a history that needs many would be searched breadth first.
+    this.#visit({ at, state, owed, used, rank: at === this.#seen.length ? -at : from.rank - 1, earlier: undefined, isTried: false });
+  }
+
+  #apply(from: Configuration, { call, bit }: Entry): void {
+    const { at, rank } = from;
+    this.#options.budget.steps--;
     if ((from.used & bit) !== 0n) return;
-    for (const state of step(from.state, call)) {
-      if (state.key === from.state.key) continue;
-      const owing = (moments[from.at] as Moment).open.filter((other) => other.bit !== bit && (from.owed & other.bit) !== 0n);
-      visit({ at: from.at, state, owed: unfitOf(owing, state), used: from.used | bit });
+    for (const state of this.#options.step(from.state, call)) {
+      if (state === from.state) continue;
+      let owed = from.owed ^ (from.owed & bit);
+      for (const other of (this.#moments[at] as Moment).open)
+        if ((owed & other.bit) !== 0n && this.#fits(state, other.call)) owed ^= other.bit;
+      this.#visit({ at, state, owed, used: from.used | bit, rank, earlier: undefined, isTried: false });
     }
   }
 
-  enter({ at: 0, state: first, owed: 0n, used: 0n });
-  for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
-    const moment = moments[top.at];
-    if (moment === undefined) return { type: "ordered" };
-    if (budget.steps < 0) return { type: "exhausted" };
-    const { ending, open, unknown } = moment;
-    if (top.isTried) {
-      stack.pop();
-      // The stack tries the call that ends next first, and those of unknown outcome last.
-      for (let entry = unknown; entry !== undefined; entry = entry.previous) apply(top, entry);
-      for (const entry of open) apply(top, entry);
-    } else if ((top.owed & ending.bit) === 0n) enter({ ...top, at: top.at + 1, used: top.used & ~ending.bit });
-    else apply(top, ending);
-    top.isTried = true;
+  /** Whether the call can take effect and leave the state as it is. */
+  #fits(state: KnownState, call: Call): boolean {
+    return this.#options.step(state, call).includes(state);
   }
-  return { type: "impossible", last: (moments[seen.length - 1] as Moment).ending.call };
+
+  #visit(next: Configuration): void {
+    const { at, state, owed, used } = next;
+    const { budget } = this.#options;
+    const byState = this.#seen[at] ?? new Map<KnownState, Configuration>();
+    next.earlier = byState.get(state);
+    budget.steps--;
+    for (let other = next.earlier, count = 1; other !== undefined; other = other.earlier, count++) {
+      if ((other.owed & owed) === other.owed && (other.used & used) === other.used) return;
+      if (count % COMPARISONS_PER_STEP === 0) budget.steps--;
+    }
+    budget.steps -= CONFIGURATION_STEPS;
+    this.#seen[at] = byState.set(state, next);
+    this.#put(next);
+  }
+
+  #put(configuration: Configuration): void {
+    const { rank } = configuration;
+    const others = this.#waiting.get(rank);
+    if (others === undefined) this.#waiting.set(rank, [configuration]);
+    else others.push(configuration);
+    this.#lowestRank = this.#waitingCount++ === 0 ? rank : Math.min(this.#lowestRank, rank);
+  }
+
+  /** One must be waiting. */
+  #take(): Configuration {
+    for (this.#waitingCount--; ; this.#lowestRank++) {
+      const configuration = this.#waiting.get(this.#lowestRank)?.pop();
+      if (configuration !== undefined) return configuration;
+    }
+  }
 }

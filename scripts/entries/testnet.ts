@@ -1,6 +1,7 @@
 /** `sealstone/testnet`: starts real validators on this machine from a program or a test, which can then break them, or runs a
  *  chaos scenario around its clients, or runs the simulator. */
 
+import type { History } from "../../chaos/history/history.ts";
 import type { ScenarioOptions, ScenarioRun } from "../../cli/chaos/scenario_options.ts";
 import type { SimulationOptions } from "../../cli/simulate/simulate_options.ts";
 import { exemptLoopbackFromProxy } from "../../command/proxy.ts";
@@ -163,4 +164,10 @@ export async function runScenario<Input = unknown, Output = unknown>(options: Sc
 export async function simulate(options: SimulationOptions = {}): Promise<ScenarioRun> {
   await requireSupportedPlatform();
   return (await import("../../cli/simulate/simulate.ts")).simulateInProgram(options);
+}
+
+/** Reads a history in Jepsen's format for a checker: EDN maps, or the lines of a log. Rejects with the line that it cannot read. */
+export async function readHistory<Input = unknown, Output = unknown>(file: string | URL): Promise<History<Input, Output>> {
+  await requireSupportedPlatform();
+  return (await import("../../chaos/history/read_history.ts")).readHistory(file) as Promise<History<Input, Output>>;
 }

@@ -1,9 +1,11 @@
 /** `linearizable`, against a search through all orders and on listed histories, and the picture of its result. */
 
+import { inspect } from "node:util";
 import * as fc from "fast-check";
 import t from "tap";
 import { checkHistory } from "../../../chaos/history/checker.ts";
 import { linearizable } from "../../../chaos/history/linearizable.ts";
+import { States } from "../../../chaos/history/states.ts";
 import { renderAnomaly } from "../../../chaos/report/summary/anomalies.ts";
 
 const register = {
@@ -127,6 +129,7 @@ t.test("HC4: a model whose mistake would make the result wrong is refused", asyn
   const history = historyOf(roundsOf(1));
   const cases = [
     [{ init: () => [], step: (state) => ({ state, output: void state.push(1) }) }, /step has changed its state/],
+    [{ init: () => ({ log: new Set() }), step: (state) => ({ state: { ...state }, output: void state.log.add(1) }) }, /step has changed/],
     [{ ...register, init: () => new Date() }, /an instance of a class/],
     [{ ...register, step: () => [true, 1] }, /step must return/],
     [{ ...register, step: (state) => [{ state }, undefined] }, /step must return/],
@@ -134,4 +137,69 @@ t.test("HC4: a model whose mistake would make the result wrong is refused", asyn
     [{ step: register.step }, /takes \{ init, step \}/],
   ];
   for (const [model, message] of cases) t.throws(() => linearizable(model)(history), message);
+});
+
+t.test("HC4: states have one key exactly if they are equal, whatever the order of their members", async (t) => {
+  const leaf = fc.constantFrom(0, 1, "1", 1n, null, undefined);
+  const kindsOf = (member) => {
+    const pairs = fc.array(fc.tuple(fc.constantFrom("a", "b", "c"), member), { maxLength: 3 });
+    const list = fc.array(member, { maxLength: 3 });
+    return fc.oneof(
+      list,
+      list.map((each) => new Set(each)),
+      pairs.map((each) => new Map(each)),
+      pairs.map(Object.fromEntries),
+    );
+  };
+  const values = fc.sample(kindsOf(fc.oneof(leaf, leaf, kindsOf(leaf))), { seed: 1, numRuns: 600 });
+  const reversed = (value) => {
+    if (Array.isArray(value)) return value.map(reversed);
+    if (value instanceof Set) return new Set(reversed([...value]).reverse());
+    if (value instanceof Map) return new Map(reversed([...value]).reverse());
+    return Object(value) === value ? Object.fromEntries(reversed(Object.entries(value)).reverse()) : value;
+  };
+  const states = new States({ steps: Number.POSITIVE_INFINITY });
+  let before: unknown;
+  const keys = values.map((value) => (before = states.find(value, before)));
+  t.ok(values.every((value, at) => states.find(reversed(value), keys[at + 1]) === keys[at]));
+  const texts = values.map((value) => inspect(value, { sorted: true }));
+  t.ok(texts.every((left, at) => texts.every((right, other) => (left === right) === (keys[at] === keys[other]))));
+});
+
+t.test("HC4: a lost write among 31 calls is found in a set, a map and an object", async (t) => {
+  const adds = Array.from({ length: 30 }, (_, n) => ["add", `k${n}`, undefined, n + 3 * Math.floor(n / 3), n + 3 * Math.floor(n / 3) + 3]);
+  const pairsOf = (keys) => keys.map((key) => [key, true]);
+  const forms = [
+    [(keys) => new Set(keys), (state, key) => new Set([...state, key])],
+    [(keys) => new Map(pairsOf(keys)), (state, key) => new Map([...state, [key, true]])],
+    [(keys) => Object.fromEntries(pairsOf(keys)), (state, key) => ({ ...state, [key]: true })],
+  ];
+  for (const [of, add] of forms) {
+    const step = (state, { name, input }) => (name === "add" ? { state: add(state, input) } : { state, output: state });
+    const check = (keys) =>
+      linearizable({ init: () => of([]), step, stepsMax: 200_000 })(historyOf([...adds, ["read", 0, of(keys), 98, 99]]));
+    const all = adds.map(([, key]) => key);
+    t.same(check(all.toReversed()), { checked: 31 });
+    t.match(check(all.toSpliced(4, 1)), { violation: /^No order/ });
+  }
+});
+
+t.test("HC4: a step reads only what is new in a state, and a change of a large one is still refused", async (t) => {
+  let reads = 0;
+  const itemOf = (n) => Object.defineProperty({}, "text", { enumerable: true, get: () => `item ${n}${++reads > 0 ? "" : "?"}` });
+  const history = historyOf(Array.from({ length: 3_000 }, (_, n) => ["append", n, undefined, 2 * n, 2 * n + 1]));
+  const step = (state, { input }) => ({ state: { items: [...state.items, itemOf(input)] } });
+  t.same(linearizable({ init: () => ({ items: [] }), step })(history), { checked: 3_000 });
+  t.ok(reads < 200_000, `${reads} reads, of 4.5 million items in all states`);
+  const once = (state, call) => (call.input === 1_999 ? { state, output: void state.items.pop() } : step(state, call));
+  t.throws(() => linearizable({ init: () => ({ items: [] }), step: once })(history.slice(0, 2_000)), /step has changed its state/);
+});
+
+t.test("HC4: the search stops at the first key that fails, however hard another one is", async (t) => {
+  const hard = [...Array.from({ length: 20 }, (_, n) => ["write", n + 1, undefined, n, 100 + n]), ["read", undefined, 99, 200, 201]];
+  const stale = [...roundsOf(20), ["read", undefined, 19, 80, 81]].map((row) => row.with(3, row[3] + 300).with(4, row[4] + 300));
+  let steps = 0;
+  const step = (state, call) => ++steps && register.step(state, call);
+  const { calls } = linearizable({ ...register, step, keyOf: ({ invoked }) => Number(invoked >= 300) })(historyOf([...hard, ...stale]));
+  t.same([calls.map(({ invoked }) => invoked), steps < 20_000], [[380, 378], true]);
 });
