@@ -29,6 +29,8 @@ export interface SweepCase {
   readonly scenario: Scenario;
   /** What `--scenario` has named. Absent for a drawn seed. */
   readonly file?: string;
+  /** DM16: the search has found its failure with what it kept from the seeds before. */
+  readonly needsEarlierSeeds?: boolean;
 }
 
 export interface SweepRun extends Omit<RunResult, "violations" | "violatingEvent"> {

@@ -73,9 +73,15 @@ async function loadApplicationHooks(file: string): Promise<readonly ModuleSim[]>
   const observe = WATCHDOG.observer();
   const [original, copy] = [await loadApplication(file, { observe }), await loadApplication(file, { observe, copy: ++copies })];
   const monitored = await loadMonitored(original);
+  const traced = await (await import("./application/traced_file.ts")).loadTraced(original.file, ++copies);
   return original.versions.map((_, at) => {
     const [first, second] = [original, copy].map(({ versions }) => versions[at]?.application?.handlers);
-    return { file: original.file, handlers: first && second && { original: first, copy: second }, chaos: monitored[at]?.chaos };
+    return {
+      file: original.file,
+      handlers: first && second && { original: first, copy: second },
+      traced: traced[at],
+      chaos: monitored[at]?.chaos,
+    };
   });
 }
 

@@ -14,6 +14,7 @@ import { createStream } from "../trace/streams.ts";
 import type { Ed25519Keys } from "../workload/genesis.ts";
 import { declaredActorsOf } from "./actors.ts";
 import { runParametersOf } from "./application/parameters.ts";
+import type { TracedApplication } from "./application/traced_file.ts";
 import { findConsortiumError } from "./consortium_run.ts";
 import { findCounterexampleError } from "./counterexample.ts";
 import { createValueSampler } from "./random_values.ts";
@@ -36,6 +37,8 @@ export interface DeclaredHooks {
   readonly legacyOperations?: LegacyOperations | undefined;
   /** Of an application: its handlers, and the same from a second evaluation of its file. */
   readonly handlers?: { readonly original: ApplicationHandlers; readonly copy: ApplicationHandlers } | undefined;
+  /** DM15, of an application: a third evaluation, which tells the search about its branches and comparisons. */
+  readonly traced?: TracedApplication | undefined;
   /** Of an application: its workload, `sometimes` and properties. */
   readonly chaos?: DefinedChaos | undefined;
   /** DM14, of a version of an application: the run upgrades from it, so its own mistakes are not reported. */

@@ -13,7 +13,7 @@ import { type Check, checkOf } from "../verdict/verdict.ts";
 import type { LedgerModel } from "../workload/ledger_model.ts";
 import { runMigrations } from "./application/migration.ts";
 import { isReplacedIn, lastVersionsOf } from "./application/replaced.ts";
-import { searchApplication } from "./application/search.ts";
+import { type Continuation, searchApplication } from "./application/search.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { choicesOf, type DeclaredHooks, type DeclaredModule, declaresChecks, findChosen } from "./declared.ts";
 import { originOf } from "./determinism.ts";
@@ -73,10 +73,32 @@ export function runProbe(scenario: Scenario, modules: readonly DeclaredHooks[], 
     if (examination.finding !== undefined) break;
     if (examination.tally !== undefined) tally?.add(examination.tally);
   }
-  const finding = examinations.at(-1)?.finding;
-  const violation: Violation | undefined = finding && { ...reportedOf(finding), kind: "safety", atUs: 0, validators: [] };
+  const violation = violationOf(examinations.at(-1)?.finding);
   return { violation, checks: examinations.length === 0 ? [] : checksOf(examinations, violation) };
 }
+
+/** DM16: searches on from a corpus, after `runProbe` has found nothing. Throws WorkloadError or Stall. */
+export function continueProbe(
+  scenario: Scenario,
+  modules: readonly DeclaredHooks[],
+  { tally, ...from }: Continuation & { readonly tally: Tally },
+): Violation | undefined {
+  const application = searchedIn(scenario, modules).at(-1);
+  if (application === undefined) return undefined;
+  const terms = { seed: scenario.seed, revision: firstRevisionOf(scenario, modules) };
+  const examined = watched(() => runSearch(application, [], terms, from));
+  if (examined.finding !== undefined) return violationOf(withFreshReplay(application, examined).finding);
+  if (examined.tally !== undefined) tally.add(examined.tally);
+  return undefined;
+}
+
+const violationOf = (finding: ModuleFinding | undefined): Violation | undefined =>
+  finding && { ...reportedOf(finding), kind: "safety", atUs: 0, validators: [] };
+
+const searchedIn = (scenario: Scenario, modules: readonly DeclaredHooks[]): readonly DeclaredModule[] =>
+  choicesOf(scenario.modules)
+    .flatMap((choice) => findChosen(modules, choice) ?? [])
+    .filter((application) => application.handlers !== undefined && !isReplacedIn(scenario, application, modules));
 
 /** Runs a counterexample, and replays its calls in a fresh process. */
 export function examineCounterexample(application: DeclaredModule, counterexample: Counterexample): Examination {
@@ -92,11 +114,11 @@ function* examine(scenario: Scenario, modules: readonly DeclaredHooks[]): Genera
   const counterexample = plan?.counterexample;
   // It comes first, so that it meets the application's variables as they are at a start.
   if (counterexample !== undefined) yield examineCounterexample(findChosen(modules, counterexample) as DeclaredModule, counterexample);
-  for (const choice of choicesOf(plan)) {
-    const application = findChosen(modules, choice);
-    if (application?.handlers === undefined || isReplacedIn(scenario, application, modules)) continue;
-    yield examineSeed({ application, key: application.handlers, run: (terms) => runChains(application, terms) }, { seed, revision });
-  }
+  for (const application of searchedIn(scenario, modules))
+    yield examineSeed(
+      { application, key: application.handlers as object, run: (terms) => runChains(application, terms) },
+      { seed, revision },
+    );
   for (const name of new Set(choicesOf(plan).map((choice) => choice.name))) {
     const versions = lastVersionsOf(modules, name);
     const key = versions?.next.handlers?.copy;
@@ -141,14 +163,19 @@ function examineSeed(subject: Subject, terms: ProbeTerms): Examination {
 
 function runChains(application: DeclaredModule, terms: ProbeTerms): Examined {
   const chains: LedgerModel[] = [];
-  const isClean = (): boolean => chains.at(-1)?.kernel.finding === undefined;
-  while (chains.length < CHAINS && isClean())
+  while (chains.length < CHAINS && isClean(chains))
     chains.push(runDrawnChain(application, createStream(terms.seed, `probe/${chains.length}`), terms.revision));
-  if (!isClean()) return examinedOf(application, chains);
-  const { finding, kept, blocks, tally } = searchApplication(application, terms);
+  return isClean(chains) ? runSearch(application, chains, terms) : examinedOf(application, chains);
+}
+
+const isClean = (chains: readonly LedgerModel[]): boolean => chains.at(-1)?.kernel.finding === undefined;
+
+function runSearch(application: DeclaredModule, earlier: readonly LedgerModel[], terms: ProbeTerms, from?: Continuation): Examined {
+  const chains = [...earlier];
+  const { finding, kept, blocks, tally } = searchApplication(application, terms, from);
   const callsMax = callsOf(chains) + KEPT_CALLS;
   for (const each of finding?.counterexample === undefined ? kept.toReversed() : [finding.counterexample])
-    if (isClean() && callsOf(chains) < callsMax) chains.push(runListedChain(application, each));
+    if (isClean(chains) && callsOf(chains) < callsMax) chains.push(runListedChain(application, each));
   const examined = examinedOf(application, chains);
   return { ...examined, finding: examined.finding ?? finding, blocks: examined.blocks && examined.blocks + blocks, tally };
 }
@@ -182,17 +209,17 @@ function withFreshReplay(application: DeclaredModule, { chains, ...examination }
 }
 
 function checksOf(examinations: readonly Examination[], violation: Violation | undefined): readonly Check[] {
-  const violationOf = (name: string) => (violation?.invariant === name ? violation : undefined);
+  const violating = (name: string) => (violation?.invariant === name ? violation : undefined);
   const determinism = checkOf({
     name: "determinism",
     count: examinations.reduce((sum, { calls }) => sum + calls, 0),
     unit: "handler calls",
-    violation: violationOf("determinism"),
+    violation: violating("determinism"),
     incomplete: examinations.find(({ incomplete }) => incomplete !== undefined)?.incomplete,
     isRequired: true,
   });
   const blocks = examinations.flatMap((examination) => examination.blocks ?? []);
-  if (blocks.length === 0 && violationOf("application") === undefined) return [determinism];
+  if (blocks.length === 0 && violating("application") === undefined) return [determinism];
   const count = blocks.reduce((sum, each) => sum + each, 0);
-  return [determinism, checkOf({ name: "application", count, unit: "blocks", violation: violationOf("application") })];
+  return [determinism, checkOf({ name: "application", count, unit: "blocks", violation: violating("application") })];
 }

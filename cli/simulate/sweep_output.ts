@@ -24,7 +24,7 @@ import type { Output } from "../../command/output.ts";
 import { runnable } from "../../command/runnable.ts";
 import { simulatedFilesOf } from "../../simulator/kept_files.ts";
 import { runScenario } from "../../simulator/run.ts";
-import { describeSeeds } from "../../simulator/seed_ranges.ts";
+import { describeSeeds, seedAfter } from "../../simulator/seed_ranges.ts";
 import { shrinkFailure } from "../../simulator/shrink_failure.ts";
 import { exitCodeOfSweeps, type Sweep, type SweepCase, type SweepFailure, type SweepRun, summaryOf } from "../../simulator/sweep.ts";
 import { casesPerSweep, type LoadedPlan, runOptionsOf } from "../../simulator/sweep_cases.ts";
@@ -167,14 +167,24 @@ function describeCounts(sweeps: readonly Sweep[]): string {
   return `${sumOf("passed")} passed, ${sumOf("failed")} failed${sumOf("inconclusive") > 0 ? `, ${sumOf("inconclusive")} inconclusive` : ""}`;
 }
 
-function replayCommand(plan: LoadedPlan, { seed, file }: SweepCase, more = ""): string {
-  if (plan.isOfObject === true) return `the same call of simulate, with seed: ${seed}${more === "" ? "" : " and shrink: true"}`;
+function replayCommand(plan: LoadedPlan, { seed, file, needsEarlierSeeds }: SweepCase, more = ""): string {
+  const alone = needsEarlierSeeds === true ? [] : [`seed: ${seed}`];
+  if (plan.isOfObject === true)
+    return ["the same call of simulate", [...alone, ...(more === "" ? [] : ["shrink: true"])].join(" and ")]
+      .filter(Boolean)
+      .join(", with ");
   const combined = plan.hasConsensus ? "--combined " : "--combined --no-consensus ";
   const family = plan.epochs ? "--epochs " : plan.attacks ? "--attacks " : plan.leases ? "--leases " : plan.combined ? combined : "";
+  // DM16: one seed alone has no search that goes on, so the first seed is replayed with a second.
+  const end = seed === plan.first ? seedAfter(plan.seedRanges, seed) : seed;
+  const seeds =
+    needsEarlierSeeds === true
+      ? `--seeds ${describeSeeds(plan.seedRanges, end).replaceAll(" to ", "..").replaceAll(",", " --seeds")}`
+      : `--seed ${seed}`;
   const what =
     file === undefined
-      ? `${family}${plan.signers ? "--signers " : ""}--seed ${seed}`
-      : `--scenario ${quoted(file)}${plan.namesSeeds ? ` --seed ${seed}` : ""}`;
+      ? `${family}${plan.signers ? "--signers " : ""}${seeds}`
+      : `--scenario ${quoted(file)}${plan.namesSeeds ? ` ${seeds}` : ""}`;
   const finality = plan.finality === "fast" ? ["--finality fast"] : [];
   const commit = commitOf();
   return `${runnable("npm run simulate --")} ${[...moduleArguments(plan), ...finality, what].join(" ")}${plan.signatures === "bls" ? " --bls" : ""}${more}${commit === undefined ? "" : `   # at commit ${commit}`}`;

@@ -7,6 +7,7 @@ import { EXIT_CODES } from "../../command/failure.ts";
 import type { Output } from "../../command/output.ts";
 import { OWN_RUNTIME } from "../../command/paths.ts";
 import { combinedModulesOf } from "../../simulator/combined/seeds.ts";
+import { ContinuedSearch } from "../../simulator/continued_search.ts";
 import { JobThreads } from "../../simulator/job_threads.ts";
 import { MUTANT_VARIABLE } from "../../simulator/mutant_variable.ts";
 import { ScenarioError } from "../../simulator/run.ts";
@@ -53,19 +54,21 @@ export async function runSweeps(given: CasePlan, { choice, output, signal }: Swe
   try {
     for (const [position, sweep] of sweeps.entries()) {
       printer.begin(() => caseAt(plan, position * perSweep));
+      const search = new ContinuedSearch(plan.modules);
       while (sweep.runs < perSweep) {
         signal?.throwIfAborted();
         const startedMs = performance.now();
         const taken = await jobs.take();
-        wallMs += performance.now() - startedMs;
         if (taken === undefined) break;
         if ("refusal" in taken.result) throw new ScenarioError(taken.result.refusal);
-        const next = caseAt(plan, taken.index);
-        const isOver = taken.result.violation !== undefined && !plan.keepGoing;
+        const own = { case: caseAt(plan, taken.index), run: taken.result };
+        const { case: next, run } = perSweep === 1 ? own : search.follow(own);
+        wallMs += performance.now() - startedMs;
+        const isOver = run.violation !== undefined && !plan.keepGoing;
         // The workers leave the remaining seeds before the failure is recorded and shrunk.
         if (isOver) jobs.skipTo((position + 1) * perSweep);
-        sweep.add(next, taken.result);
-        printer.reportRun(sweep, next, taken.result);
+        sweep.add(next, run);
+        printer.reportRun(sweep, next, run);
         if (isOver) break;
         showProgress({ sweeps, name: next.name, done: jobs.done, threads: jobs.threads });
       }

@@ -70,6 +70,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^bls-eth-wasm$/, folders: ["client"] },
   { pattern: /^(preact|uplot|lightweight-charts)$/, folders: ["client/dashboard"] },
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
+  { pattern: /^acorn$/, folders: ["chaos"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
   { pattern: /^zod$/, folders: ["command", "node", "command/sdk", "chaos", "simulator", "testnet", "integrations", "cli"] },
   { pattern: /^yaml$/, folders: ["node", "chaos", "simulator", "testnet"] },

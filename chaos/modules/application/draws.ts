@@ -29,6 +29,8 @@ interface Seen {
   readonly values: ReadonlyMap<string, { readonly type: string; readonly value: unknown }>;
   readonly accounts: readonly string[];
   readonly isRow: boolean;
+  /** Of a row, the fields of its key. */
+  readonly keys?: readonly { readonly type: string; readonly value: unknown }[];
 }
 
 /** What one operation is drawn from. `group` has the example, and all that shares its key. */
@@ -46,6 +48,7 @@ const ROW_CHANCE = 0.7;
 const OWNER_CHANCE = 0.8;
 const NAMED_CHANCE = 0.3;
 const SAME_NAME_CHANCE = 0.9;
+const KEY_CHANCE = 0.6;
 const SAME_TYPE_CHANCE = 0.3;
 const NEIGHBOUR_CHANCE = 0.08;
 const TIME_CHANCE = 0.3;
@@ -102,7 +105,7 @@ export class Draws {
       for (const column of Object.keys(rows[0]?.key ?? {})) this.#keyNames.add(column);
       const start = rows.length > ROWS_MAX ? stream.below(rows.length - ROWS_MAX + 1) : 0;
       return rows.slice(start, start + ROWS_MAX).map((row) => {
-        const seen = seenRows.get(row) ?? seenOfRow(row, table);
+        const seen = seenRows.get(row) ?? withKeys(seenOfRow(row, table), row);
         seenRows.set(row, seen);
         return seen;
       });
@@ -111,7 +114,9 @@ export class Draws {
 
   #pickExample({ fields }: Layout, all: readonly Seen[], { stream, sender }: DrawRequest): Seen | undefined {
     const names = Object.keys(fields);
-    const related = preferring(all, ({ values }) => names.some((name) => values.has(name)));
+    const isNamed = ({ values }: Seen): boolean => names.some((name) => values.has(name));
+    const types = all.some((seen) => seen.isRow && isNamed(seen)) ? [] : Object.values(fields).map(({ kind }) => kind.type as string);
+    const related = preferring(all, (seen) => isNamed(seen) || (seen.keys ?? []).some(({ type }) => types.includes(type)));
     const isOwn = sender !== undefined && stream.chance(OWNER_CHANCE);
     return pickRowFirst(isOwn ? preferring(related, ({ accounts }) => accounts.includes(sender)) : related, stream);
   }
@@ -156,6 +161,9 @@ function reuse(name: string, { kind: { type } }: Field<unknown>, { stream, state
   const named = group.filter(({ values }) => values.has(name));
   if (named.length > 0 && stream.chance(SAME_NAME_CHANCE))
     return (named.includes(example as Seen) ? example : pickRowFirst(named, stream))?.values.get(name)?.value;
+  // An operation often calls a row's key by another name, as in `loanId` for `id`.
+  const keys = named.length > 0 ? [] : (example?.keys ?? []).filter((each) => each.type === type);
+  if (keys.length > 0 && stream.chance(KEY_CHANCE)) return stream.pick(keys).value;
   if (stream.chance(SAME_TYPE_CHANCE)) {
     const from = example !== undefined && stream.chance(0.7) ? [example] : all;
     const alike = from.flatMap(({ values }) => [...values.values()].filter((each) => each.type === type));
@@ -183,6 +191,8 @@ function seenOf(fields: Fields, given: Values): Seen {
   const accounts = [...values.values()].filter(({ type }) => type === "account").map(({ value }) => value as string);
   return { values, accounts, isRow: true };
 }
+
+const withKeys = (seen: Seen, { key }: Row): Seen => ({ ...seen, keys: Object.keys(key).flatMap((name) => seen.values.get(name) ?? []) });
 
 function pickRowFirst(among: readonly Seen[], stream: Stream): Seen | undefined {
   const wantsRow = stream.chance(ROW_CHANCE);

@@ -13,7 +13,8 @@ import { ProbeChain, type ProbeTerms, runDrawnChain, SENDERS, unwatched } from "
 import { createTally, MIGRATION, type Tally, type TallySummary } from "../tally.ts";
 import { WATCHDOG } from "../watchdog.ts";
 import { asReplaced } from "./replaced.ts";
-import { runSteps, searchApplication, seedsOf } from "./search.ts";
+import { searchApplication } from "./search.ts";
+import { runSteps } from "./steps.ts";
 
 export interface Versions {
   readonly previous: DeclaredModule;
@@ -44,7 +45,7 @@ export function runMigrations({ previous: given, next }: Versions, terms: ProbeT
     count(tally, next.state.api, kernel.followed?.after.rows ?? {});
     const isApplied = chain.upgrade();
     const { height } = chain.model;
-    if (isApplied) WATCHDOG.watchSteps(runSteps(next, chain, seedsOf(stream, 1 + STEPS_AFTER)));
+    if (isApplied) WATCHDOG.watchSteps(runSteps(next, chain, { steps: [], further: STEPS_AFTER, stream }));
     const finding = chain.model.kernel.finding ?? (isApplied ? undefined : droppedPlanOf({ previous, next }));
     if (finding === undefined) continue;
     // A counterexample has one version, so it would not repeat this.

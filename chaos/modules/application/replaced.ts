@@ -1,7 +1,7 @@
 /** DM14 A run of an application with `previous` begins at that version, and upgrades. The version that is replaced only fills the tables:
  *  it is on a chain already, and its mistakes may be the reason for the upgrade. */
 
-import { applicationState } from "../../../ledger/modules/application.ts";
+import { type ApplicationHandlers, applicationState } from "../../../ledger/modules/application.ts";
 import { followedVersionOf } from "../../../types/modules/replacement.ts";
 import type { ModuleChoice, ModulesPlan, Scenario } from "../../scenario/manifest.ts";
 import { type DeclaredHooks, type DeclaredModule, declaredOf, findChosen } from "../declared.ts";
@@ -53,12 +53,10 @@ export function isReplacedIn({ modules: plan }: Scenario, { state, handlers }: D
 /** The version without its checks. */
 export function asReplaced<Module extends DeclaredModule>(module: Module): Module {
   if (module.handlers === undefined) return module;
-  const [original, copy] = [module.handlers.original, module.handlers.copy].map(({ liabilities: _, ...own }) => ({
-    ...own,
-    invariants: {},
-  }));
-  const state = applicationState(module.state.api, original as NonNullable<typeof original>);
-  return { ...module, state, handlers: { original, copy }, isReplaced: true };
+  const unchecked = ({ liabilities: _, ...own }: ApplicationHandlers): ApplicationHandlers => ({ ...own, invariants: {} });
+  const [original, copy] = [unchecked(module.handlers.original), unchecked(module.handlers.copy)];
+  const traced = module.traced && { ...module.traced, handlers: unchecked(module.traced.handlers) };
+  return { ...module, state: applicationState(module.state.api, original), handlers: { original, copy }, traced, isReplaced: true };
 }
 
 export const withReplaced = <Hooks extends DeclaredHooks>(scenario: Scenario, modules: readonly Hooks[]): readonly Hooks[] =>

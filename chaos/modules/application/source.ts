@@ -64,20 +64,26 @@ export class OperationSource {
 
   /** Throws WorkloadError. */
   next(request: DrawRequest): NextOperation {
-    const { stream, sender } = request;
-    const { api, chaos } = this.#application;
+    const next = this.choose(request);
+    this.draws.note(this.#application.api.operations[next.operation] as Layout, next.input, next.sender);
+    return next;
+  }
+
+  /** `next` for a caller that tells `draws` what it sends. `workloadStream` gives the random numbers for a call of the workload. */
+  choose(request: DrawRequest & { readonly workloadStream?: () => Stream }): NextOperation {
+    const { stream, sender, workloadStream = () => stream } = request;
+    const { chaos } = this.#application;
     const findDue = (): number => this.#waiting.findIndex((each) => each.sender === (sender ?? each.sender));
     const mayAsk = chaos?.workload !== undefined && findDue() < 0 && this.#waiting.length < WAITING_MAX;
-    if (mayAsk && stream.chance(this.#options.workloadChance)) this.#waiting.push(...this.#ask(request));
+    if (mayAsk && stream.chance(this.#options.workloadChance)) this.#waiting.push(...this.ask({ ...request, stream: workloadStream() }));
     const due = this.#waiting[findDue()];
     const own = due !== undefined && !stream.chance(VARIANT_CHANCE) ? this.#waiting.splice(findDue(), 1)[0] : undefined;
     const next = own ?? (due === undefined ? this.draws.draw(stream.pick(this.#options.layouts), request) : this.draws.vary(due, request));
-    this.draws.note(api.operations[next.operation] as Layout, next.input, next.sender);
     return { ...next, isDrawn: own === undefined };
   }
 
   /** The state may name an owner that the run cannot sign for, so such an operation is left out. */
-  #ask({ stream, state: { height, timeMs, tables, db } }: DrawRequest): readonly WorkloadOperation[] {
+  ask({ stream, state: { height, timeMs, tables, db } }: DrawRequest): readonly WorkloadOperation[] {
     const { api, chaos } = this.#application;
     // No state has been read yet.
     if (api.database !== undefined && db === NO_DATABASE) return [];
