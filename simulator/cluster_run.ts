@@ -14,6 +14,7 @@ import { isQuorumOf } from "../chaos/checks/quorum.ts";
 import { checksOf } from "../chaos/checks/results.ts";
 import { withSecondNodes } from "../chaos/checks/signers.ts";
 import { createSubjectCounter, type SubjectCounter } from "../chaos/checks/subjects.ts";
+import { WINDOW_HEIGHTS } from "../chaos/checks/window.ts";
 import { exceptWrongResults } from "../chaos/checks/wrong_results.ts";
 import type { SimulatedModule } from "../chaos/module_sim.ts";
 import type { Tally } from "../chaos/modules/tally.ts";
@@ -39,6 +40,7 @@ import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster.ts";
 import { createFaultController, type FaultController } from "./cluster/faults.ts";
+import { createForgetting } from "./cluster/forgetting.ts";
 import { beginSignerFaults, type SignerFaults } from "./signers/faults.ts";
 
 export interface ClusterRunOptions extends ParticipationOptions {
@@ -48,6 +50,8 @@ export interface ClusterRunOptions extends ParticipationOptions {
   readonly observers: readonly Observer[];
   readonly onActs: ((act: ByzantineAct) => void) | undefined;
   readonly script: ((cluster: SimulatedCluster) => Observer) | undefined;
+  /** SIM16: defaults to WINDOW_HEIGHTS. */
+  readonly windowHeights?: number | undefined;
   /** `fact` revealed the violation; undefined if no single one did. */
   report(violation: Violation, event: TraceEvent | undefined): void;
 }
@@ -112,7 +116,10 @@ export class ClusterRun {
     this.#fixture = fixture;
     const count = scenario.weights.length;
     this.#heights = new Array<number>(nodeCountOf(scenario)).fill(0);
-    const { chainId, genesis, ed25519, checked } = fixture;
+    const { chainId, genesis, ed25519 } = fixture;
+    const nodes = () => this.#cluster.nodes.filter(({ index }) => !this.#faults.taken.has(index));
+    const forgetting = createForgetting(scenario, { heights: options.windowHeights ?? WINDOW_HEIGHTS, nodes });
+    const checked = { ...fixture.checked, window: forgetting.window };
     const truths = createSealedTruths();
     const sealing = { suite: fixture.suite, liar: fixture.liar, truths };
     const keyChangeOf = changeOf.bind(undefined, fixture);
@@ -161,6 +168,7 @@ export class ClusterRun {
         for (const desk of this.#desks) desk.observe(event);
       },
       this.#coverage.observe,
+      forgetting.observe,
     ];
     this.#cluster = createSimulatedCluster({
       fixture,

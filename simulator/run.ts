@@ -41,7 +41,7 @@ import { findRefusal } from "./unsimulated.ts";
 
 export { ScenarioError };
 
-export interface RunOptions extends ParticipationOptions {
+export interface RunOptions extends ParticipationOptions, Pick<ClusterRunOptions, "windowHeights"> {
   readonly modules: readonly SimulatedModule[];
   readonly signatures?: SignatureTier;
   /** CM2: if false, each chain runs on one ledger, and observers get no trace event. */
@@ -192,6 +192,7 @@ class Run {
           scheduler,
           tally,
           awaitsSuspended: options.awaitsSuspended,
+          windowHeights: options.windowHeights,
           observers: [...(cluster === 0 ? observers : []), ...(observersOf?.(cluster) ?? [])],
           onActs: cluster === 0 ? onActs : undefined,
           script: cluster === 0 ? script : undefined,

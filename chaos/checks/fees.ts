@@ -11,6 +11,7 @@ import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { TraceEventOf } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import { feeOf } from "../workload/genesis.ts";
 import { readTransaction } from "../workload/transaction_bytes.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -30,11 +31,11 @@ export function createFeesChecker(
   const [{ honest, weights }, { protocol, builders, sealing, members }] = [cluster, scenario];
   const sets = createSets(cluster, scenario);
   const highFee = new Set<string>();
-  const senders = new Map<string, string>();
+  const senders = new RecentMap<string, string>(ANY_COUNT, cluster.window);
   const keygenMax = sealing === undefined ? 0 : KEYGEN_PER_VALIDATOR * weights.length;
   /** Validators whose last executed block names a sealing key, so that no DKG message waits in their mempool. */
   const keyed = new Set<number>();
-  const knowledge = createKnowledge();
+  const knowledge = createKnowledge(cluster);
   let checkedHeight = 0;
 
   function noteKey({ validator, blocks }: TraceEventOf<"finalized">): void {
@@ -66,6 +67,8 @@ export function createFeesChecker(
     senders.set(hash, payload.sender);
     // GW1: other kinds may have much more gas than slots.
     if (!payload.operations.every(({ kind }) => kind === OPERATION_KINDS.transfer)) return;
+    // With more of them than the mempool has slots, `onAnswered` has nothing to check.
+    if (highFee.size > protocol.poolTransactionsMax) return;
     if (payload.feeMax >= HIGH_FEE_MULTIPLE * feeOf(payload.operations.length)) highFee.add(hash);
   }
 
@@ -99,16 +102,16 @@ export function createFeesChecker(
 
 /** Tracks which leaders knew, when they proposed, everything that executes before their block's unencrypted transactions. A leader knows
  *  the unencrypted part of every block that it has stored in full. */
-function createKnowledge() {
-  const headers = new Map<BlockHash, BlockHeader>();
-  const validators = new Map<number, { readonly held: Set<BlockHash>; fresh: readonly BlockHash[]; executedHeight: number }>();
-  const informed = new Map<string, boolean>();
+function createKnowledge({ window }: Pick<CheckedCluster, "window">) {
+  const headers = new RecentMap<BlockHash, BlockHeader>(ANY_COUNT, window);
+  const validators = new Map<number, { readonly held: RecentMap<BlockHash, true>; fresh: readonly BlockHash[]; executedHeight: number }>();
+  const informed = new RecentMap<string, boolean>(ANY_COUNT, window);
   const keyOf = ({ epoch, proposer, view }: BlockHeader): string => `${epoch}/${proposer}/${view}`;
 
   function stateOf(validator: number) {
     const known = validators.get(validator);
     if (known !== undefined) return known;
-    const state = { held: new Set<BlockHash>(), fresh: [], executedHeight: 0 };
+    const state = { held: new RecentMap<BlockHash, true>(ANY_COUNT, window), fresh: [], executedHeight: 0 };
     validators.set(validator, state);
     return state;
   }
@@ -128,7 +131,7 @@ function createKnowledge() {
     /** A write may include blocks that arrived after the proposal that it releases, so its blocks count only from the next write. */
     noteSaved({ validator, durable }: TraceEventOf<"saved">): void {
       const state = stateOf(validator);
-      for (const blockHash of state.fresh) state.held.add(blockHash);
+      for (const blockHash of state.fresh) state.held.set(blockHash, true);
       state.fresh = durable.blocks.map(({ blockHash }) => blockHash);
       for (const { blockHash, block } of durable.blocks) headers.set(blockHash, block.header);
     },

@@ -9,11 +9,15 @@ import { brief, reporterOf } from "./violations.ts";
 const reportViolation = reporterOf("validity", "safety");
 const BLOCKS_MAX = 16_384;
 
-export function createNoForgeryChecker({ honest, verifyEd25519 }: Pick<CheckedCluster, "honest" | "verifyEd25519">): Checker {
+export function createNoForgeryChecker({
+  honest,
+  verifyEd25519,
+  window,
+}: Pick<CheckedCluster, "honest" | "verifyEd25519" | "window">): Checker {
   /** The position of each stored block's first forgery, or -1. A voter stores the block first, but may be Byzantine or unobserved, so the
    *  QC may be seen before the block. */
-  const forgeries = new RecentMap<string, number>(BLOCKS_MAX);
-  const certifiedBy = new RecentMap<string, number>(BLOCKS_MAX);
+  const forgeries = new RecentMap<string, number>(BLOCKS_MAX, window);
+  const certifiedBy = new RecentMap<string, number>(BLOCKS_MAX, window);
 
   function isForged(bytes: Uint8Array): boolean {
     const read = readTransaction(bytes);

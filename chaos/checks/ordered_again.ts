@@ -2,14 +2,15 @@
  *  nonces, nothing else prevents a transaction from executing twice. */
 
 import type { TraceEventOf } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { brief, reporterOf } from "./violations.ts";
 
 const reportViolation = reporterOf("validity", "safety");
 
-export function createOrderedAgainChecker({ honest }: Pick<CheckedCluster, "honest">): Checker {
+export function createOrderedAgainChecker({ honest, window }: Pick<CheckedCluster, "honest" | "window">): Checker {
   /** By validator, the transactions that were final there since it started, with their heights. */
-  const finals = new Map<number, Map<string, number>>();
+  const finals = new Map<number, RecentMap<string, number>>();
   /** By validator, the epoch and view of its last proposal. A leader that repeats it may have learnt more since it built the block. */
   const proposedIn = new Map<number, string>();
 
@@ -32,7 +33,7 @@ export function createOrderedAgainChecker({ honest }: Pick<CheckedCluster, "hone
     invariant: "validity",
     interests: ["started", "finalized", "signedProposal"],
     observe(event) {
-      if (event.type === "started") finals.set(event.validator, new Map());
+      if (event.type === "started") finals.set(event.validator, new RecentMap(ANY_COUNT, window));
       else if (event.type === "signedProposal") return onProposal(event);
       else if (event.type === "finalized") {
         const seen = finals.get(event.validator);

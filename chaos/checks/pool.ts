@@ -5,6 +5,7 @@
 
 import type { Scenario } from "../scenario/manifest.ts";
 import type { TraceEventOf } from "../trace/events.ts";
+import { ANY_COUNT, RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { brief, reporterOf } from "./violations.ts";
 
@@ -20,15 +21,17 @@ interface Pool {
 }
 
 export function createPoolChecker(
-  { honest, weights }: Pick<CheckedCluster, "honest" | "weights">,
+  { honest, weights, window }: Pick<CheckedCluster, "honest" | "weights" | "window">,
   { application, sealing }: Pick<Scenario, "application" | "sealing">,
 ): Checker {
   const pools = weights.map((): Pool => ({ firstHeight: 0, lastHeight: 0 }));
-  const submitted = new Set<string>();
-  /** Height at which a transaction was first final. */
-  const finalAt = new Map<string, number>();
+  /** `finalHeight` is that at which it was first final. */
+  const transactions = new RecentMap<string, { readonly isSubmitted?: true; readonly finalHeight?: number }>(ANY_COUNT, window);
+  let submittedCount = 0;
   /** Submitted transactions that are final up to a height, by height. */
-  const counts: number[] = [0];
+  const counts = new RecentMap<number, number>(ANY_COUNT, window);
+  let counted = { height: 0, count: 0 };
+  counts.set(0, 0);
   /** No client submits DKG messages. Each validator may have a few of the current and the next phase. */
   const keygenMax = sealing === undefined ? 0 : KEYGEN_PER_VALIDATOR * weights.length;
   const isCounted = application === "ledger" && honest.size === weights.length;
@@ -37,29 +40,31 @@ export function createPoolChecker(
     const pool = pools[validator] as Pool;
     for (const { header, receipts } of blocks) {
       pool.lastHeight = header.height;
-      if (header.height !== counts.length) continue;
-      let count = counts[header.height - 1] as number;
+      if (header.height !== counted.height + 1) continue;
+      let { count } = counted;
       for (const { hash } of receipts) {
-        if (finalAt.has(hash)) continue;
-        finalAt.set(hash, header.height);
-        if (submitted.has(hash)) count++;
+        const known = transactions.get(hash);
+        if (known?.finalHeight !== undefined) continue;
+        transactions.set(hash, { ...known, finalHeight: header.height });
+        if (known?.isSubmitted === true) count++;
       }
-      counts.push(count);
+      counted = { height: header.height, count };
+      counts.set(header.height, count);
     }
   }
 
   function onDropped({ atUs, validator, hash, refusal }: TraceEventOf<"dropped">): Violation | undefined {
     const { firstHeight, lastHeight } = pools[validator] as Pool;
-    const height = finalAt.get(hash);
+    const height = transactions.get(hash)?.finalHeight;
     if (height === undefined || height <= firstHeight || height > lastHeight) return undefined;
     const detail = `Validator ${validator} dropped transaction ${brief(hash)} from its pool (${refusal.code}), which it had made final at height ${height}.`;
     return reportViolation(atUs, [validator], detail);
   }
 
   function onSizes({ atUs, validator, poolTransactions }: TraceEventOf<"sizes">): Violation | undefined {
-    const final = counts[(pools[validator] as Pool).lastHeight];
-    if (!isCounted || final === undefined || poolTransactions <= submitted.size - final + keygenMax) return undefined;
-    const detail = `Validator ${validator} holds ${poolTransactions} transactions in its pool, although only ${submitted.size - final} of those submitted are not final there and at most ${keygenMax} are of the key generation.`;
+    const final = counts.get((pools[validator] as Pool).lastHeight);
+    if (!isCounted || final === undefined || poolTransactions <= submittedCount - final + keygenMax) return undefined;
+    const detail = `Validator ${validator} holds ${poolTransactions} transactions in its pool, although only ${submittedCount - final} of those submitted are not final there and at most ${keygenMax} are of the key generation.`;
     return reportViolation(atUs, [validator], detail);
   }
 
@@ -68,7 +73,10 @@ export function createPoolChecker(
     interests: ["started", "submitted", "finalized", "dropped", "sizes"],
     observe(event) {
       if (event.type === "submitted") {
-        if (event.hash !== undefined) submitted.add(event.hash);
+        const known = transactions.get(event.hash ?? "");
+        if (event.hash === undefined || known?.isSubmitted === true) return undefined;
+        transactions.set(event.hash, { ...known, isSubmitted: true });
+        submittedCount++;
         return undefined;
       }
       if (!("validator" in event) || !honest.has(event.validator)) return undefined;

@@ -52,10 +52,11 @@ export function brokenPremises(history: SignedHistory, validator: number, at: Pi
 export function createPremisesChecker(cluster: CheckedCluster, scenario: Pick<Scenario, "members">): Checker {
   const honest = new Set(cluster.honest);
   const sets = createSets(cluster, scenario);
-  const history = new SignedHistory({ genesisHash: cluster.genesisHash, honest, epochs: sets.epochs });
+  const history = new SignedHistory({ genesisHash: cluster.genesisHash, honest, epochs: sets.epochs, window: cluster.window });
   const hashOf = createHeaderHasher();
 
   function validate({ atUs, validator }: By, block: Named, verb: string): Violation | undefined {
+    if (cluster.window?.isOldView(block.view) === true) return undefined;
     const broken = brokenPremises(history, validator, block);
     if (broken.length === 0) return undefined;
     const what = `Validator ${validator} ${verb} (${brief(block.blockHash)}) in view ${block.view} of epoch ${block.epoch}.`;

@@ -5,7 +5,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { isRejection, isSkip } from "../../types/votes/skip.ts";
 import type { VotePayload } from "../../types/votes/vote.ts";
-import { RecentMap } from "../trace/recent_map.ts";
+import { type Expiry, RecentMap } from "../trace/recent_map.ts";
 import type { SignedPayload } from "../trace/signer_events.ts";
 import { type CheckedCluster, VIEWS_MAX } from "./checker.ts";
 import { createQuorum, type Quorum } from "./quorum.ts";
@@ -30,6 +30,7 @@ export interface HistoryOptions {
   readonly honest: ReadonlySet<number>;
   /** By epoch. It may grow. */
   readonly epochs: readonly Pick<CheckedCluster, "weights" | "domain">[];
+  readonly window?: Expiry | undefined;
 }
 
 const NOTHING: Signed = {
@@ -56,13 +57,14 @@ export class SignedHistory {
   /** By epoch, view and validator. */
   readonly #signed: RecentMap<number, Signed[]>[] = [];
   readonly #quorums: Quorum[] = [];
-  readonly #headers = new RecentMap<string, Header>(VIEWS_MAX);
+  readonly #headers: RecentMap<string, Header>;
   /** By closing block: itself and the tail blocks that name it. */
   readonly #ends = new Map<string, readonly Named[]>();
   readonly #foundInvalid = new RecentMap<string, true>(VIEWS_MAX);
 
   constructor(options: HistoryOptions) {
     this.#options = options;
+    this.#headers = new RecentMap(VIEWS_MAX, options.window);
   }
 
   addHeader(blockHash: string, header: Header): void {
@@ -160,7 +162,7 @@ export class SignedHistory {
 
   #add(validator: number, kind: keyof Signed, block: Named): boolean {
     const { epoch, view } = block;
-    this.#signed[epoch] ??= new RecentMap(VIEWS_MAX);
+    this.#signed[epoch] ??= new RecentMap(VIEWS_MAX, this.#options.window);
     const all = this.#signed[epoch].get(view) ?? [];
     this.#signed[epoch].set(view, all);
     all[validator] ??= { ...NOTHING };

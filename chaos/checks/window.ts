@@ -1,5 +1,5 @@
-/** CF17 The part of the chain that the checkers of real processes remember, so that their memory does not grow with the run. A simulated
- *  run has no window. Checks nothing. */
+/** CF17 The part of the chain that the checkers remember, so that their memory does not grow with the run. In the simulator it
+ *  follows the slowest node (SIM16). Checks nothing. */
 
 import type { TraceEvent } from "../trace/events.ts";
 import type { Expiry } from "../trace/recent_map.ts";

@@ -11,6 +11,7 @@ import { COVERAGE_POINTS, type CoveragePoint, FAST_DESCRIPTIONS } from "./covera
 import { createSealingCoverage } from "./coverage_sealing.ts";
 import { type Count, createValidatorCoverage, type ValidatorCoverage } from "./coverage_validator.ts";
 import { isOfBuilders, type TraceEvent, type TraceEventOf } from "./events.ts";
+import { RecentMap } from "./recent_map.ts";
 import { isVote } from "./vote_kinds.ts";
 
 export { COVERAGE_POINTS, type CoveragePoint } from "./coverage_points.ts";
@@ -32,12 +33,14 @@ interface ViewSeen {
   isMixedCounted: boolean;
 }
 
+const VIEWS_KEPT = 2_048;
+
 /** Nodes from `validatorCount` on are builders. */
 export function createCoverage(validatorCount: number): Coverage {
   const totals = new Map<CoveragePoint, number>(COVERAGE_POINTS.map(({ point }) => [point, 0]));
   const count: Count = (point) => totals.set(point, (totals.get(point) ?? 0) + 1);
   const validators = new Map<number, ValidatorCoverage>();
-  const views = new Map<number, ViewSeen>();
+  const views = new RecentMap<number, ViewSeen>(VIEWS_KEPT);
   const down = new Set<number>();
   const lastOnLink = new Map<number, number>();
   const cluster: ClusterSeen = { count, views, down, lastOnLink, size: 1 };
@@ -102,7 +105,7 @@ export function describeUnreached(counts: ReadonlyMap<CoveragePoint, number>): s
 
 interface ClusterSeen {
   readonly count: Count;
-  readonly views: Map<number, ViewSeen>;
+  readonly views: RecentMap<number, ViewSeen>;
   readonly down: Set<number>;
   /** The latest view of which a proposal arrived, by link. */
   readonly lastOnLink: Map<number, number>;

@@ -2,6 +2,9 @@
 
 import type { Count } from "./coverage_validator.ts";
 import type { TraceEvent, TraceEventOf } from "./events.ts";
+import { RecentMap } from "./recent_map.ts";
+
+const PARENTS_KEPT = 2_048;
 
 const BOX_FAILURES = 3;
 const BOX_WINDOW = 256;
@@ -9,9 +12,9 @@ const BOX_WINDOW = 256;
 /** Observes every trace event. A final block counts when the first validator reports it. */
 export function createBuilderCoverage(count: Count, validators: number): (event: TraceEvent) => void {
   /** Accounts that bid, by parent. */
-  const bidders = new Map<string, Set<string>>();
+  const bidders = new RecentMap<string, Set<string>>(PARENTS_KEPT);
   /** Validators that a bid reached, by parent. */
-  const reached = new Map<string, Set<number>>();
+  const reached = new RecentMap<string, Set<number>>(PARENTS_KEPT);
   const failures = new Map<string, number[]>();
   const lives = new Map<number, number>();
   const builtAt = new Map<string, number>();

@@ -7,6 +7,7 @@ import { nodeCountOf } from "../../chaos/scenario/check.ts";
 import { MESSAGE_KINDS, type MessageKind, type Scenario } from "../../chaos/scenario/manifest.ts";
 import { validatorOfNode } from "../../chaos/scenario/signer_plan.ts";
 import type { Observer, TraceEvent, WireMessage } from "../../chaos/trace/events.ts";
+import { RecentMap } from "../../chaos/trace/recent_map.ts";
 import { createStream } from "../../chaos/trace/streams.ts";
 import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { createScheduler, type Scheduler } from "../../chaos/workload/scheduler.ts";
@@ -74,6 +75,8 @@ export interface ClusterOptions {
 
 /** An upper bound on the number of message kinds; a power of two. */
 const KINDS_MAX = 32;
+/** Of each link. They cover about a thousand views. */
+const SEQUENCES_KEPT = 4_096;
 /** A link that can come up takes this long to do so. */
 const LINK_UP_US = 2_000;
 
@@ -261,7 +264,7 @@ function restartWith(cluster: SimulatedCluster, index: number, change: () => voi
 
 /** Counts the messages of each link by kind and view. */
 function createSequences(links: number): (link: number, kind: MessageKind, view: number) => number {
-  const sequences = Array.from({ length: links }, () => new Map<number, number>());
+  const sequences = Array.from({ length: links }, () => new RecentMap<number, number>(SEQUENCES_KEPT));
   return (link, kind, view) => {
     const key = view * KINDS_MAX + MESSAGE_KINDS.indexOf(kind);
     const sequence = sequences[link]?.get(key) ?? 0;

@@ -7,6 +7,7 @@ import type { AdoptedHistory, Store, StoreIdentity } from "../../storage/interfa
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
 import { assert } from "../../types/assert.ts";
 import { Height, type StoreId } from "../../types/ids.ts";
+import { STATE_SYNC_BLOCKS } from "../../types/limits.ts";
 import { STORE_ID_BYTES } from "../../types/members/members.ts";
 
 export type DiskOpening = { readonly ok: true; readonly store: Store } | { readonly ok: false; readonly reason: string };
@@ -35,6 +36,8 @@ export interface SimulatedDisk {
   saveSnapshot(snapshot: ReplicaSnapshot): void;
   /** E33: keeps only this many blocks up to the oldest snapshot, and all after it. Returns whether anything was pruned. */
   pruneAllBut(blocksKept: number): boolean;
+  /** SIM16: frees the memory of the heights below this one, except those that a restart may read. */
+  forgetBelow(height: number): void;
   /** E30: adopts a history from state sync, and keeps the records of what this key has signed. */
   adopt(history: AdoptedHistory): void;
   damage(kind: "bitFlip" | "truncate"): void;
@@ -64,6 +67,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   let openedSaves = 0;
   /** Restores the adopted history that the log continues, after a state sync. */
   let begin: ((empty: MemoryStore) => MemoryStore) | undefined;
+  let adopted: AdoptedHistory | undefined;
   /** Earlier safety records, evidence, boundary proofs and no-FC proofs, which survive every state sync. */
   let signed: readonly Durable[] = [];
 
@@ -157,7 +161,18 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
       store.pruneTo(Height.of(below));
       return true;
     },
+    forgetBelow(height) {
+      const below = Math.min(height, (store.snapshots.heights[0] ?? 0) - STATE_SYNC_BLOCKS);
+      if (below <= (adopted?.snapshot.height ?? 0) + 1) return;
+      const earlier = adopted === undefined ? [] : [...signed, { ...EMPTY, boundaries: adopted.boundaries }];
+      const kept = [...earlier, ...logFrom(log, below)];
+      openedSaves = Math.max(0, openedSaves + kept.length - log.length);
+      [log, signed, begin, adopted] = [kept, [], undefined, undefined];
+      prunedBelow = Math.max(prunedBelow, below);
+      store.pruneTo(Height.of(prunedBelow));
+    },
     adopt(history) {
+      adopted = history;
       const { snapshots } = store;
       const { names, keygenName } = history.snapshot;
       const parts = [...names, keygenName, ...history.blocks].map((name) => ({ name, bytes: snapshots.part(name) as Uint8Array }));
@@ -197,6 +212,21 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
       return { ok: true, store };
     },
   };
+}
+
+/** The saves without the heights below `height`. Of those before its first block, only what outlasts a height stays. */
+function logFrom(log: readonly Durable[], height: number): Durable[] {
+  const isKept = (each: { readonly height: number }): boolean => each.height >= height;
+  const first = log.findIndex(({ blocks }) => blocks.some(({ block }) => isKept(block.header)));
+  return log.flatMap((durable, at) => {
+    const { blocks, finality, operations, evidence, boundaries = [], beaten = [], stop } = durable;
+    if (at < first) {
+      const isLasting = evidence.length + boundaries.length + beaten.length > 0 || stop !== undefined;
+      return isLasting ? { ...durable, ...EMPTY, evidence } : [];
+    }
+    const kept = blocks.filter(({ block }) => isKept(block.header));
+    return { ...durable, blocks: kept, finality: finality.filter(isKept), operations: operations.filter(isKept) };
+  });
 }
 
 const highest = (left: Height, right: Height): Height => (left > right ? left : right);

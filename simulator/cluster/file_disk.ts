@@ -68,6 +68,8 @@ export async function createFileDisk(options: {
     crashMode: undefined,
     adopt: unknown("begun anew"),
     pruneAllBut: unknown("pruned at once"),
+    // The file store prunes by itself.
+    forgetBelow: () => undefined,
     damage: unknown("damaged"),
     rollBack: unknown("rolled back"),
     rollbacks: 0,

@@ -1,4 +1,4 @@
-/** SP3: a block's bytes are only lent to the driver, but simulated disks and trace events keep blocks for good. */
+/** SP3: a block's bytes are only lent to the driver, but simulated disks and trace events keep blocks for long. */
 
 import type { Durable, Replica } from "../../engine/replica/interface.ts";
 

@@ -1,6 +1,7 @@
 /** Parses transactions and checks their signatures and seals once for the whole cluster, since the results depend only on the bytes. Only
  *  whether a validator has the key for a seal check differs between validators. */
 
+import { RecentMap } from "../../chaos/trace/recent_map.ts";
 import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { createParser } from "../../engine/replica/blocks/parse.ts";
 import type { ParseResult, SignatureCheck } from "../../types/application.ts";
@@ -21,6 +22,8 @@ export interface TransactionChecker {
   sealResult(parsed: Parsed, key: SealingKey | undefined): "valid" | "invalid" | "unknownKey";
 }
 
+const SEALS_KEPT = 4_096;
+
 export function createTransactionChecker(fixture: Fixture): TransactionChecker {
   const { suite } = fixture;
   const { verify } = fixture.ed25519;
@@ -33,7 +36,7 @@ export function createTransactionChecker(fixture: Fixture): TransactionChecker {
   const parsed = new WeakMap<Uint8Array, ParseResult>();
   const signed = new WeakMap<SignatureCheck, boolean>();
   const checks = new WeakMap<Uint8Array, SignatureCheck | undefined>();
-  const sealed = new Map<TransactionHash, boolean>();
+  const sealed = new RecentMap<TransactionHash, boolean>(SEALS_KEPT);
   function isSignedBy(check: SignatureCheck): boolean {
     let isValid = signed.get(check);
     if (isValid === undefined) {
