@@ -65,7 +65,7 @@ export class EdnReader {
 
   #readText(): string {
     let text = "";
-    for (this.offset++; ; ) {
+    for (this.offset++; ;) {
       TEXT_END.lastIndex = this.offset;
       const end = TEXT_END.exec(this.#text);
       if (end === null) throw new SyntaxError("a string has no end");

@@ -5,7 +5,7 @@ import type { Call, History } from "./history.ts";
 import { nodeUtil } from "./node_util.ts";
 import { copyPlainData } from "./plain_data.ts";
 import { type Moment, momentsOf, Search, type SearchOptions } from "./search.ts";
-import { type Budget, type KnownState, States } from "./states.ts";
+import { type Budget, isSame, type KnownState, States } from "./states.ts";
 
 /** The state after a call, and the output that the call then has. */
 interface Step<State, Output> {
@@ -121,9 +121,9 @@ function engineOf(model: Model<unknown>, budget: Budget): Engine {
   return { first: states.find(model.init()), step, budget, states };
 }
 
-/** Prototypes do not count, since either value may come from another context. */
+/** Prototypes do not count, since either value may come from another context. 0 and -0 are one output, as they are one state. */
 function isSameOutput(expected: unknown, recorded: unknown): boolean {
-  if (Object(expected) !== expected || Object(recorded) !== recorded) return Object.is(expected, recorded);
+  if (Object(expected) !== expected || Object(recorded) !== recorded) return isSame(expected, recorded);
   const { isDeepStrictEqual } = nodeUtil();
   return isDeepStrictEqual(expected, recorded) || isDeepStrictEqual(copyPlainData(expected), copyPlainData(recorded));
 }
@@ -131,7 +131,7 @@ function isSameOutput(expected: unknown, recorded: unknown): boolean {
 /** Leaving a call out could make a read of its value look wrong. So the calls outside the result stay, and only need not take effect.
  *  Each round finds the oldest call that is needed beside the newer ones, as QuickXplain does. */
 function explain({ moments: all, steps }: Part, last: Call, engine: Engine): Pick<CheckerResult, "violation" | "calls"> {
-  const moments = all.filter(({ ending }) => ending.call.ended <= last.ended);
+  const moments = all.slice(0, all.findIndex(({ ending }) => ending.call === last) + 1);
   const needed = [last];
   const before = moments.slice(0, -1).map(({ ending }) => ending.call);
   const settled = before.slice(0, -RECENT_CALLS);

@@ -26,9 +26,9 @@ export function containerOf(value: unknown, depth: number): Container {
   return { type: "object", entries: Object.entries(value as object) };
 }
 
-/** A copy whose objects all belong to this context. Throws TypeError unless the value is plain data. */
+/** A copy whose objects all belong to this context, with 0 for -0. Throws TypeError unless the value is plain data. */
 export function copyPlainData(value: unknown, depth = 0): unknown {
-  if (Object(value) !== value && typeof value !== "symbol") return value;
+  if (Object(value) !== value && typeof value !== "symbol") return value === 0 ? 0 : value;
   const container = containerOf(value, depth);
   const copy = (each: unknown): unknown => copyPlainData(each, depth + 1);
   switch (container.type) {

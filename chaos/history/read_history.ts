@@ -19,6 +19,8 @@ const OUTCOMES = new Map<unknown, Call["outcome"]>([
 const BEGINS_WITH_MAP = /^(?:\s|;.*[\n\r])*(?:[[(](?:\s|;.*[\n\r])*)?(?:#[\w.:/-]+\s*)?\{/;
 /** The process and the type, after whatever a logger puts first. */
 const EVENT = /(?:^|\s)(\d+|:nemesis)\s+:(invoke|ok|fail|info)(?!\S)/;
+/** The analysis at the end of a log quotes operations as maps, which are no events. */
+const STRAY_INVOCATION = /(?<!:type\s):invoke\b/;
 
 /** Throws CommandFailure. */
 export async function readHistory(file: string | URL): Promise<History> {
@@ -68,7 +70,8 @@ function* linesOf(text: string, position: { offset: number }): Generator<Fields>
   for (const { 0: line, index } of text.matchAll(/.+/g)) {
     position.offset = index;
     const event = EVENT.exec(line);
-    if (event === null && /:invoke\b/.test(line)) throw new SyntaxError("expected a process before :invoke, as in 0 :invoke :read nil");
+    if (event === null && STRAY_INVOCATION.test(line))
+      throw new SyntaxError("expected a process before :invoke, as in 0 :invoke :read nil");
     if (event === null || event[1] === ":nemesis") continue;
     const reader = new EdnReader(line);
     reader.offset = event.index + event[0].length;

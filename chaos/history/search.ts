@@ -61,8 +61,10 @@ const CONFIGURATION_STEPS = 10;
 const COMPARISONS_PER_STEP = 8;
 const DETOUR_MOMENTS = 8;
 
-/** Failed calls are left out. */
+/** Failed calls are left out. Calls overlap if one is invoked at the very number at which the other ends. Throws TypeError. */
 export function momentsOf(history: History): readonly Moment[] {
+  if (!history.every(({ outcome, invoked, ended }) => (outcome === "ok" ? invoked <= ended : invoked <= Number.MAX_VALUE)))
+    throw new TypeError("each call needs the numbers invoked and ended, and cannot end before it is invoked");
   const invocations = history.filter(({ outcome }) => outcome !== "failed").sort((left, right) => right.invoked - left.invoked);
   const free: bigint[] = [];
   let bits = 0n;
@@ -71,7 +73,7 @@ export function momentsOf(history: History): readonly Moment[] {
   const ends = history.filter(({ outcome }) => outcome === "ok").sort((left, right) => left.ended - right.ended);
   return ends.map((ended) => {
     const arrivals: Entry[] = [];
-    while ((invocations.at(-1)?.invoked ?? ended.ended) < ended.ended) {
+    while ((invocations.at(-1)?.invoked ?? Number.NaN) <= ended.ended) {
       const call = invocations.pop() as Call;
       const bit = free.pop() ?? 1n << bits++;
       if (call.outcome === "ok") arrivals.push({ call, bit });

@@ -151,7 +151,8 @@ function differencesOf({ keys, values }: Members, other: Members | undefined): r
   return positions;
 }
 
-const isSame = (left: unknown, right: unknown): boolean => left === right || Object.is(left, right);
+/** The equality of the keys of a Map. */
+export const isSame = (left: unknown, right: unknown): boolean => left === right || Object.is(left, right);
 
 function checkMembers(known: KnownObject): void {
   if (differencesOf(membersOf(known.object, 0), known).length > 0)

@@ -76,6 +76,24 @@ t.test("HC4, HC5: the verdict is that of a search through all orders, and no cal
   }
 });
 
+t.test("HC4: calls that touch at one number overlap, and a call cannot end before it begins", async (t) => {
+  const check = (...rows) => linearizable(register)(historyOf(rows));
+  t.same(check(["write", 1, undefined, 0, 5], ["read", undefined, 0, 5, 6], ["read", undefined, 1, 7, 7]), { checked: 3 });
+  t.match(check(["write", 1, undefined, 5, 5], ["read", undefined, 0, 6, 6], ["read", undefined, 1, 6, 6]), { violation: /these 2 calls/ });
+  t.throws(() => check(["write", 1, undefined, 5, 4]), /cannot end before/);
+  t.throws(() => check(["write", 1, "unknown"]), /needs the numbers/);
+});
+
+t.test("HC4: 0 and -0 are one output, as they are one state", async (t) => {
+  for (const wrap of [(value) => value, (value) => ({ value })]) {
+    const history = historyOf([
+      ["write", wrap(-0), undefined, 0, 1],
+      ["read", undefined, wrap(-0), 2, 3],
+    ]);
+    t.same(linearizable({ ...register, init: () => wrap(0) })(history), { checked: 2 });
+  }
+});
+
 t.test("HC4: a call of unknown outcome may have taken any of the model's alternatives, and only one", async (t) => {
   const before = [
     ["write", 0, undefined, 0, 1],
@@ -151,7 +169,7 @@ t.test("HC4: states have one key exactly if they are equal, whatever the order o
       pairs.map(Object.fromEntries),
     );
   };
-  const values = fc.sample(kindsOf(fc.oneof(leaf, leaf, kindsOf(leaf))), { seed: 1, numRuns: 600 });
+  const values = await fc.sample(kindsOf(fc.oneof(leaf, leaf, kindsOf(leaf))), { seed: 1, numRuns: 600 });
   const reversed = (value) => {
     if (Array.isArray(value)) return value.map(reversed);
     if (value instanceof Set) return new Set(reversed([...value]).reverse());

@@ -42,9 +42,11 @@ t.test("HC6: maps, a vector of maps, tagged maps, lines and a log give the same 
     `; a comment\r\n[${MAPS.join("\r\n ").replaceAll(", ", ",\n  ")}]\n`,
     `(${MAPS.map((map) => `#jepsen.history.Op${map}`).join(" #_ ignored ")})`,
     LINES.join("\r\n"),
-    ["[INFO] Running test", ...LINES.map((line) => `INFO [2024-05-01 10:00:01,5] jepsen worker 3 - jepsen.util ${line}`), "Done"].join(
-      "\n",
-    ),
+    [
+      "[INFO] Running test",
+      ...LINES.map((line) => `INFO [2024-05-01 10:00:01,5] jepsen worker 3 - jepsen.util ${line}`),
+      `INFO jepsen.core {:valid? false, :pending [${MAPS[0]}]}`,
+    ].join("\n"),
   ];
   for (const form of forms)
     t.strictSame(rowsOf(parseHistory(form)), [
@@ -71,7 +73,7 @@ t.test("HC6, CF14: what `history` writes is read back, with its clients and time
   );
   const value = fc.oneof(leaf, fc.array(leaf), fc.dictionary(fc.string(), fc.array(leaf), { noNullPrototype: true }));
   const readsBack = (each): boolean => ednOf(new EdnReader(ednOf(each)).read()) === ednOf(each);
-  fc.assert(fc.property(value, readsBack), { seed: 1, numRuns: 500 });
+  await fc.assert(fc.property(value, readsBack), { seed: 1, numRuns: 500 });
   t.strictSame(new EdnReader('[9007199254740993 1/4 2.5M \\a \\newline {1 :a/b} #inst "2024"]').read(), [
     9_007_199_254_740_993n,
     0.25,
