@@ -22,7 +22,7 @@ const FULL_SEEDS = 8;
 
 export class ContinuedSearch {
   readonly #modules: readonly DeclaredHooks[];
-  readonly #corpus = new Corpus();
+  #corpus = new Corpus();
   #seeds = 0;
 
   constructor(modules: readonly DeclaredHooks[]) {
@@ -38,7 +38,8 @@ export class ContinuedSearch {
     const tally = createTally();
     tally.add(run.operations);
     try {
-      const violation = continueProbe(scenario, this.#modules, { corpus: this.#corpus, blocksMax, tally });
+      const { violation, corpus } = continueProbe(scenario, this.#modules, { corpus: this.#corpus, blocksMax, tally });
+      this.#corpus = corpus;
       const searched = { ...run, operations: tally.summary() };
       if (violation === undefined) return { case: given, run: searched };
       const { counterexample } = violation;

@@ -11,6 +11,7 @@ import { firstRevisionOf } from "../scenario/revision.ts";
 import { createStream } from "../trace/streams.ts";
 import { type Check, checkOf } from "../verdict/verdict.ts";
 import type { LedgerModel } from "../workload/ledger_model.ts";
+import type { Corpus } from "./application/corpus.ts";
 import { runMigrations } from "./application/migration.ts";
 import { isReplacedIn, lastVersionsOf } from "./application/replaced.ts";
 import { type Continuation, searchApplication } from "./application/search.ts";
@@ -44,6 +45,8 @@ export interface Examination {
 interface Examined extends Examination {
   /** Those whose calls were recorded. */
   readonly chains: readonly LedgerModel[];
+  /** What a continued search has kept. */
+  readonly corpus?: Corpus | undefined;
 }
 
 /** What is examined for each seed. */
@@ -82,14 +85,14 @@ export function continueProbe(
   scenario: Scenario,
   modules: readonly DeclaredHooks[],
   { tally, ...from }: Continuation & { readonly tally: Tally },
-): Violation | undefined {
+): { readonly violation: Violation | undefined; readonly corpus: Corpus } {
   const application = searchedIn(scenario, modules).at(-1);
-  if (application === undefined) return undefined;
+  if (application === undefined) return { violation: undefined, corpus: from.corpus };
   const terms = { seed: scenario.seed, revision: firstRevisionOf(scenario, modules) };
-  const examined = watched(() => runSearch(application, [], terms, from));
-  if (examined.finding !== undefined) return violationOf(withFreshReplay(application, examined).finding);
+  const { corpus = from.corpus, ...examined } = watched(() => runSearch(application, [], terms, from));
+  if (examined.finding !== undefined) return { violation: violationOf(withFreshReplay(application, examined).finding), corpus };
   if (examined.tally !== undefined) tally.add(examined.tally);
-  return undefined;
+  return { violation: undefined, corpus };
 }
 
 const violationOf = (finding: ModuleFinding | undefined): Violation | undefined =>
@@ -172,12 +175,18 @@ const isClean = (chains: readonly LedgerModel[]): boolean => chains.at(-1)?.kern
 
 function runSearch(application: DeclaredModule, earlier: readonly LedgerModel[], terms: ProbeTerms, from?: Continuation): Examined {
   const chains = [...earlier];
-  const { finding, kept, blocks, tally } = searchApplication(application, terms, from);
+  const { finding, kept, blocks, tally, corpus } = searchApplication(application, terms, from);
   const callsMax = callsOf(chains) + KEPT_CALLS;
   for (const each of finding?.counterexample === undefined ? kept.toReversed() : [finding.counterexample])
     if (isClean(chains) && callsOf(chains) < callsMax) chains.push(runListedChain(application, each));
   const examined = examinedOf(application, chains);
-  return { ...examined, finding: examined.finding ?? finding, blocks: examined.blocks && examined.blocks + blocks, tally };
+  return {
+    ...examined,
+    finding: examined.finding ?? finding,
+    blocks: examined.blocks && examined.blocks + blocks,
+    tally,
+    corpus: from && corpus,
+  };
 }
 
 const callsOf = (chains: readonly LedgerModel[]): number => chains.reduce((sum, { kernel }) => sum + kernel.determinism.calls.length, 0);

@@ -179,7 +179,7 @@ function replayCommand(plan: LoadedPlan, { seed, file, needsEarlierSeeds }: Swee
   const end = seed === plan.first ? seedAfter(plan.seedRanges, seed) : seed;
   const seeds =
     needsEarlierSeeds === true
-      ? `--seeds ${describeSeeds(plan.seedRanges, end).replaceAll(" to ", "..").replaceAll(",", " --seeds")}`
+      ? `--seeds ${describeSeeds(plan.seedRanges, end).replaceAll(" to ", "..").replaceAll(",", " --seeds")}${plan.keepGoing ? " --keep-going" : ""}`
       : `--seed ${seed}`;
   const what =
     file === undefined

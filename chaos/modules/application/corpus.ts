@@ -37,6 +37,24 @@ export class Corpus {
   #chain = 0;
   readonly #kinds = new Map(POINT_KINDS.map((kind) => [kind, { byName: new Map<string | number, Point>(), points: [] as Point[] }]));
 
+  /** Changes of the copy leave this one as it is. */
+  copy(): Corpus {
+    const copy = new Corpus();
+    copy.finds = this.finds;
+    copy.#chain = this.#chain;
+    const entries = new Map<Entry, Entry>();
+    for (const [kind, own] of this.#kinds) {
+      const byName = new Map<string | number, Point>();
+      for (const [name, point] of own.byName) {
+        const entry = entries.get(point.entry) ?? { ...point.entry };
+        entries.set(point.entry, entry);
+        byName.set(name, { ...point, entry });
+      }
+      copy.#kinds.set(kind, { byName, points: [...byName.values()] });
+    }
+    return copy;
+  }
+
   beginChain(): void {
     this.#chain++;
   }

@@ -20,11 +20,13 @@ export interface SearchResult {
   readonly kept: readonly Counterexample[];
   readonly blocks: number;
   readonly tally: TallySummary;
+  /** For the next search. */
+  readonly corpus: Corpus;
 }
 
 /** A search that goes on from an earlier one. */
 export interface Continuation {
-  /** The search adds to it. */
+  /** It stays as it is, since a search that has stalled begins anew (DM13), and must then take the same course. */
   readonly corpus: Corpus;
   /** Counted in blocks and not in time, so that a seed repeats. */
   readonly blocksMax: number;
@@ -43,14 +45,16 @@ const STEPS_MAX = 64;
 export function searchApplication(application: DeclaredModule, terms: ProbeTerms, from?: Continuation): SearchResult {
   const result = WATCHDOG.watchSteps(searchBlocks(application, terms, from));
   const counterexample = result.finding?.counterexample;
-  // A stack of the traced copy has other columns than the user's file.
-  const repeated = counterexample && runListedChain(unwatched(application), counterexample).kernel.finding;
-  return { ...result, finding: repeated ?? result.finding };
+  if (counterexample === undefined || application.traced === undefined) return result;
+  // DM15: the traced copy has other columns in its stacks, and its own instance of each imported file.
+  const { finding } = WATCHDOG.watch(() => runListedChain(unwatched(application), counterexample)).kernel;
+  return finding === undefined ? searchApplication({ ...application, traced: undefined }, terms, from) : { ...result, finding };
 }
 
 /** Yields after each block. */
 function* searchBlocks(application: DeclaredModule, terms: ProbeTerms, from: Continuation | undefined): Generator<void, SearchResult> {
-  const { corpus, blocksMax } = from ?? { corpus: new Corpus(), blocksMax: BLOCKS_MAX };
+  const corpus = from?.corpus.copy() ?? new Corpus();
+  const blocksMax = from?.blocksMax ?? BLOCKS_MAX;
   const { state, chaos, traced } = application;
   const running = traced === undefined ? unwatched(application) : { ...application, model: applicationState(state.api, traced.handlers) };
   const stream = createStream(terms.seed, from === undefined ? "search" : "search/continued");
@@ -76,7 +80,7 @@ function* searchBlocks(application: DeclaredModule, terms: ProbeTerms, from: Con
     const counterexample = corpus.finds > finds ? chain.model.kernel.log.counterexample() : undefined;
     if (counterexample !== undefined) kept.push(counterexample);
   }
-  return { finding, kept, blocks, tally: tally.summary() };
+  return { finding, kept, blocks, tally: tally.summary(), corpus };
 }
 
 /** Call the result for each block of one chain. A block that changes nothing is kept as an empty one, which is cheap to repeat or drop. */

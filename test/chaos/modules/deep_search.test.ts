@@ -16,10 +16,10 @@ t.setTimeout(900_000);
 async function search(t, variant, seeds: number) {
   const { modules } = await loadChoice([], { applicationFile: writeDeep(createFolder(t).path, variant) });
   const application = modules.find(({ handlers }) => handlers !== undefined);
-  const from = { corpus: new Corpus(), blocksMax: 20_000 };
+  let corpus = new Corpus();
   let finding: unknown;
   for (let seed = 1; seed <= seeds && finding === undefined; seed++)
-    finding = searchApplication(application, { seed, revision: LATEST_REVISION }, from).finding;
+    ({ finding, corpus } = searchApplication(application, { seed, revision: LATEST_REVISION }, { corpus, blocksMax: 20_000 }));
   return { modules, application, finding };
 }
 

@@ -1,7 +1,6 @@
 /** The search on the example applications, with seed 1 and without a cluster: it finds their planted bugs, and none in the originals. */
 
 import t from "tap";
-import { Corpus } from "../../../chaos/modules/application/corpus.ts";
 import { searchApplication } from "../../../chaos/modules/application/search.ts";
 import { loadChoice } from "../../../chaos/modules/choice.ts";
 import { operationsOf } from "../../../chaos/modules/counterexample.ts";
@@ -14,10 +13,10 @@ import { BUGS, writeExample } from "./example_bugs.ts";
 
 t.setTimeout(600_000);
 
-async function search(t, variant, from?) {
+async function search(t, variant) {
   const { modules } = await loadChoice([], { applicationFile: writeExample(createFolder(t).path, variant) });
   const application = modules.find(({ handlers }) => handlers !== undefined);
-  return { modules, application, ...searchApplication(application, { seed: 1, revision: LATEST_REVISION }, from) };
+  return { modules, application, ...searchApplication(application, { seed: 1, revision: LATEST_REVISION }) };
 }
 
 t.test("DM9, DM10: without a workload, the search finds each bug that needs no opened commitment", async (t) => {
@@ -27,7 +26,7 @@ t.test("DM9, DM10: without a workload, the search finds each bug that needs no o
 
 t.test("DM11, DB2: with a workload it finds all twelve, and at most 8 operations repeat each", async (t) => {
   for (const bug of BUGS) {
-    const { modules, application, finding } = await search(t, { ...bug, hasWorkload: true }, { corpus: new Corpus(), blocksMax: 40_000 });
+    const { modules, application, finding } = await search(t, { ...bug, hasWorkload: true });
     const { counterexample } = shrinkOperations(finding, { modules, isTimeOver: () => false });
     t.ok(operationsOf(counterexample).length <= 8, bug.name);
     t.match(runListedChain(application, counterexample).kernel.finding, { invariant: "application" });

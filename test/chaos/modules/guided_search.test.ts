@@ -3,6 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import t from "tap";
+import { Corpus } from "../../../chaos/modules/application/corpus.ts";
 import { searchApplication } from "../../../chaos/modules/application/search.ts";
 import { TRACE } from "../../../chaos/modules/application/trace.ts";
 import { TRACE_VARIABLE, traceSource } from "../../../chaos/modules/application/traced_source.ts";
@@ -39,6 +40,9 @@ const load = async (t, source, files = {}) => {
   return loadChoice([], { applicationFile });
 };
 
+const applicationOf = async (t, source, files?) => (await load(t, source, files)).modules.find(({ handlers }) => handlers !== undefined);
+const TERMS = { seed: 1, revision: LATEST_REVISION };
+
 t.test("DM15: the search passes comparisons that no drawn value meets, also in an imported file", async (t) => {
   const files = {
     "guard.mts": "export const isOpen = (name: string, size: number) => name === ['se', 'same'].join('') && 3 * size + 1 === 520;",
@@ -49,10 +53,24 @@ t.test("DM15: the search passes comparisons that no drawn value meets, also in a
     { claim: "if (['sesame'].includes(name)) throw 7;" },
   ];
   for (const source of cases) {
-    const application = (await load(t, source, files)).modules.find(({ handlers }) => handlers !== undefined);
-    const findingOf = (each) => searchApplication(each, { seed: 1, revision: LATEST_REVISION }).finding?.invariant;
+    const application = await applicationOf(t, source, files);
+    const findingOf = (each) => searchApplication(each, TERMS).finding?.invariant;
     t.same([findingOf(application), findingOf({ ...application, traced: undefined })], ["application", undefined], source.claim);
   }
+});
+
+t.test("DM15: what only the traced copy does is no finding, and hides none", async (t) => {
+  const claim = "if (String(() => size < 1) !== '() => size < 1') throw new Error('traced');";
+  const findingOf = async (source) => searchApplication(await applicationOf(t, source), TERMS).finding?.detail;
+  t.equal(await findingOf({ claim }), undefined);
+  t.match(await findingOf({ claim, release: "if (entries.has({ name })) throw new Error('own');" }), /Error: own/);
+});
+
+t.test("DM16: a search that begins anew after a stall takes the same course", async (t) => {
+  const application = await applicationOf(t, {});
+  const search = (corpus) => searchApplication(application, TERMS, { corpus, blocksMax: 1_000 });
+  const { corpus } = search(new Corpus());
+  t.same(search(corpus).tally, search(corpus).tally);
 });
 
 const PASSED = { verdict: "pass", violation: undefined, checks: [], operations: createTally().summary() };
