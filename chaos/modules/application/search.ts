@@ -11,7 +11,7 @@ import { addSearched, createTally, type TallySummary } from "../tally.ts";
 import { WATCHDOG } from "../watchdog.ts";
 import { Corpus, type Entry } from "./corpus.ts";
 import { followPoints } from "./coverage.ts";
-import { type Steering, steer, steerEarlier } from "./steering.ts";
+import { type Steering, steer, steerEarlier, withOtherNumber } from "./steering.ts";
 import { type ChainBlock, type ChainPlan, runSteps, type Step, steeringOf } from "./steps.ts";
 
 export interface SearchResult {
@@ -125,6 +125,7 @@ function vary(entry: Entry, corpus: Corpus, steering: Steering): readonly Step[]
     () => [...steps, ...steps.slice(at)],
     () => steps.toSpliced(at, 0, { ...stream.pick(corpus.pick(stream)?.steps ?? steps), timeMs: 0 }),
     () => steps.toSpliced(at, 1).toSpliced(stream.below(steps.length), 0, { ...step, timeMs: 0 }),
+    () => steps.with(at, { ...step, operations: step.operations.map((each) => withOtherNumber(each, steering)) }),
     () => withLastSteered(entry, steering),
     () => withEarlierSteered(entry, steering),
   ];

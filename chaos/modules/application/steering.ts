@@ -5,7 +5,7 @@ import type { WorkloadOperation } from "../../../ledger/modules/chaos_definition
 import type { AccountId } from "../../../types/ids.ts";
 import type { Layout, ModuleApi } from "../../../types/modules/declaration.ts";
 import type { Stream } from "../../trace/streams.ts";
-import type { Comparison, Operand } from "./trace.ts";
+import { type Comparison, isNumeric, type Operand } from "./trace.ts";
 
 /** An operation, and the block in which it runs. */
 export interface Attempt {
@@ -70,6 +70,14 @@ export function withLiteral(operation: WorkloadOperation, steering: Steering): W
     steering,
   );
   return typeof literal === "string" && canSend(literal) ? { ...operation, sender: literal as AccountId } : stream.pick(changes);
+}
+
+/** With one number a little or much lower or higher. A handler that lacks a comparison suggests no value. */
+export function withOtherNumber(operation: WorkloadOperation, steering: Steering): WorkloadOperation {
+  const { stream } = steering;
+  const otherThan = (value: bigint): bigint => stream.pick([1n, value / 2n, value - 1n, value + 1n, 2n * value]);
+  const changes = withField(operation, (value) => (isNumeric(value) ? otherThan(integerOf(value)) : undefined), steering);
+  return changes.length === 0 ? operation : stream.pick(changes);
 }
 
 function wishesOf([left, right]: Comparison, stream: Stream): readonly Wish[] {

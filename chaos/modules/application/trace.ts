@@ -124,4 +124,4 @@ class Trace {
 /** One for each thread. */
 export const TRACE = new Trace();
 
-const isNumeric = (value: unknown): value is number | bigint => typeof value === "bigint" || Number.isFinite(value);
+export const isNumeric = (value: unknown): value is number | bigint => typeof value === "bigint" || Number.isFinite(value);

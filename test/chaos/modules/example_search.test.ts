@@ -42,8 +42,10 @@ t.test("DM12, VD3: the examples hold, and reach each operation and each sometime
   }
 });
 
-t.test("VD3: the auction without its workload is not tested, and the verdict says how to get there", async (t) => {
-  const { tally } = await search(t, { example: "auction", hasWorkload: false });
+t.test("DM15, VD3: without its workload only the trace opens a bid, and else the verdict says how to get there", async (t) => {
+  const { application, tally: traced } = await search(t, { example: "auction", hasWorkload: false });
+  t.ok(traced.results["(search) auction.reveal"].ok > 0);
+  const { tally } = searchApplication({ ...application, traced: undefined }, { seed: 1, revision: LATEST_REVISION });
   t.match(checkOperationsOfSeeds(tally, ["auction"]), [
     { outcome: "unchecked", isRequired: true, detail: /^(auction\.(reveal|collect),? ){2}never succeeded\. Write a workload/ },
     { outcome: "unchecked", isRequired: true, detail: /^no block reached auction\.aLeaderIsOutbid\. Write a workload/ },
