@@ -19,6 +19,7 @@ import type { Load } from "../load/load.ts";
 import type { GivenParameters } from "../modules/activation.ts";
 import { createMonitor, describeWaiting, type Monitor } from "../monitor/monitor.ts";
 import { createRpcClient } from "../monitor/rpc_client.ts";
+import { foundersOf } from "../network/consortium.ts";
 import { prepareDirectory } from "../network/directory.ts";
 import type { ApplicationName, NetworkFiles } from "../network/network_files.ts";
 import { type RegionsChoice, topologyOf } from "../options/regions.ts";
@@ -142,7 +143,9 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const cluster: Cluster = createCluster({ ...topology, ...modules.genesis, ...processOptionsOf(options, directory), onReady, onCrash });
   const guests = createGuests({ ...launchOf(options, modules), directory: directory.path, client, route: guestRoute });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
-  const observed = { cluster, monitor, states, faults, connections, weights: () => weightsOf(chaos), loadPerSecond: () => loadPerSecond };
+  const seats = foundersOf(options);
+  const weights = (): readonly number[] | undefined => weightsOf(chaos) ?? seats;
+  const observed = { cluster, monitor, states, faults, connections, weights, loadPerSecond: () => loadPerSecond };
   const { look, watch, finalHeight, isHealthy } = createObserver(options, { ...observed, signers });
 
   function onReady(...[name, , pid]: Parameters<ClusterOptions["onReady"]>): void {
@@ -277,7 +280,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       }
       case "admit":
       case "remove":
-        return { done: await (await import("./membership.ts")).changeMembers(command, networkFiles, cluster.serving()) };
+        return { done: await (await import("./membership.ts")).changeMembers(command, { files: networkFiles, seats }, cluster.serving()) };
       case "load":
         if (chaos?.chain !== undefined) throw new CommandFailure("usage", "the clients of a scenario are its own");
         if (networkFiles && isConsortium(networkFiles.genesis)) throw new CommandFailure("usage", "only its members write to a consortium");

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { testnetAccount } from "../../client/testnet.ts";
 import { CommandFailure, usageFailure } from "../../command/failure.ts";
 import { accountOfKeys } from "../../command/sdk/account.ts";
 import { admit, candidateOf, fetchMembers, sendRequest } from "../../command/sdk/consortium.ts";
@@ -25,7 +26,7 @@ const POLL_MS = 100;
 /** Resolves when the validator set has changed, or when only a successor is missing for that. Throws CommandFailure. */
 export async function changeMembers(
   { type, validator }: MembershipCommand,
-  files: NetworkFiles | undefined,
+  { files, seats: weights }: { readonly files: NetworkFiles | undefined; readonly seats: number[] },
   serving: readonly ServingValidator[],
 ) {
   if (files === undefined || !isConsortium(files.genesis))
@@ -55,8 +56,10 @@ export async function changeMembers(
     return `node ${validator} can no longer write, and stays a validator until it has a successor`;
   for (const untilMs = performance.now() + CHANGE_DEADLINE_MS; performance.now() < untilMs; await pause(POLL_MS)) {
     const seen = await Promise.all(voters.map(fetchMembers));
-    if (seen.every((each) => isSeated(id, each.seats) === (type === "admit")))
-      return `node ${validator} is ${type === "admit" ? "a member" : "no member any more"}`;
+    if (seen.some((each) => isSeated(id, each.seats) !== (type === "admit"))) continue;
+    // A newcomer may have replaced a removed member.
+    for (const node of weights.keys()) weights[node] = Number(isSeated(testnetAccount(node).id, seen[0]?.seats));
+    return `node ${validator} is ${type === "admit" ? "a member" : "no member any more"}`;
   }
   throw new CommandFailure(
     "liveness",

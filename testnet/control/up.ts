@@ -39,11 +39,11 @@ export async function up(plan: HostPlan, output: Output): Promise<void> {
   output.event({ type: "up", ...first, workload, ...(clusters.length > 1 && { clusters }) });
 }
 
-async function describeNextSteps({ name, clusters }: HostPlan, { url, accounts, applicationModule }: TestnetAccess): Promise<string> {
+async function describeNextSteps({ name, clusters }: HostPlan, { url, funds, applicationModule }: TestnetAccess): Promise<string> {
   const asked = process.env.SEALSTONE_NODE || (await defaultNodeUrl());
   const node = asked === url ? "" : ` --node ${url}`;
   const named = findNames().length === 1 ? "" : ` --name ${name}`;
-  const pay = accounts.length === 0 ? [] : [["  Pay", `npx sealstone pay 12.5 --from 0 --to 1${node}`]];
+  const pay = funds.length === 0 ? [] : [["  Pay", `npx sealstone pay 12.5 --from 0 --to 1${node}`]];
   const steps = [
     ...(applicationModule === undefined ? pay : [["  Use it", `npx sealstone module ${applicationModule}${node}`]]),
     ["  Break it", "npx sealstone testnet --help"],

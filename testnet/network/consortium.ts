@@ -19,3 +19,12 @@ export function asConsortium({ markets: _, ...plain }: Genesis, candidates = 0):
 
 export const onlyWithUp = (): CommandFailure =>
   new CommandFailure("usage", "a consortium has no load to measure; start it with `testnet up --module consortium`, or use `chaos`");
+
+/** The weight of each node at genesis. `changeMembers` keeps it up to date. */
+export const foundersOf = ({
+  validators,
+  candidates = 0,
+}: {
+  readonly validators: number;
+  readonly candidates?: number | undefined;
+}): number[] => Array.from({ length: validators }, (_, node) => Number(node < validators - candidates));

@@ -10,7 +10,7 @@ export interface ServedRoute {
   readonly handle: (context: Context, next: Next) => Response | Promise<Response>;
 }
 
-/** NM2: GET routes without path parameters, all below `prefix`. They are created when a request first needs them. */
+/** NM2: routes without path parameters, all below `prefix`. They are created when a request first needs them. */
 export interface DeferredRoutes {
   readonly prefix: string;
   readonly create: () => readonly ServedRoute[];
@@ -52,7 +52,7 @@ export function serveConstant<R extends Route>(route: R, valueOf: () => Response
 export function mountRoutes(app: Hono, routes: MountedRoutes): void {
   for (const each of routes) {
     if ("route" in each) app.on(each.route.method, each.route.path, each.handle);
-    else app.get(`${each.prefix}/*`, handlerOf(each));
+    else app.on(["GET", "POST"], `${each.prefix}/*`, handlerOf(each));
   }
 }
 
@@ -63,8 +63,9 @@ export const allRoutesOf = (routes: MountedRoutes): readonly ServedRoute[] =>
 function handlerOf({ create }: DeferredRoutes): ServedRoute["handle"] {
   let byPath: ReadonlyMap<string, readonly ServedRoute[]> | undefined;
   return (context, next) => {
-    byPath ??= Map.groupBy(create(), ({ route }) => route.path);
-    return handleInTurn(byPath.get(context.req.path) ?? [], context, next);
+    byPath ??= Map.groupBy(create(), ({ route }) => `${route.method} ${route.path}`);
+    const { method, path } = context.req;
+    return handleInTurn(byPath.get(`${method === "HEAD" ? "GET" : method} ${path}`) ?? [], context, next);
   };
 }
 
