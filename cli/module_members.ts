@@ -72,7 +72,7 @@ function addOperation(
   const command = parent
     .command(operation.name)
     .description(`operation: (${namesOf(operation.fields)}); waits until it is final`)
-    .option("--seed-file <file>", "the account that signs and pays the fee (otherwise SEALSTONE_SEED)")
+    .option("--seed-file <file>", "the account that signs (otherwise SEALSTONE_SEED)")
     .addOption(fromOption())
     .option("--sealed", "encrypt the operation until its position in the chain is final");
   const input = addFields(command, operation.fields, { isRequired: true });

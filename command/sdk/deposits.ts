@@ -16,7 +16,9 @@ export async function tryDeposits(client: Client, account?: string): Promise<Row
 
 /** One sentence on what new rows of these modules lock. Undefined if they lock nothing. */
 export function describePrices(deposits: RowDeposits | undefined, modules: readonly string[]): string | undefined {
-  const own = Object.entries(deposits?.prices ?? {}).filter(([table]) => modules.some((name) => table.startsWith(`${name}.`)));
+  const own = Object.entries(deposits?.prices ?? {}).filter(
+    ([table, { units }]) => units > 0n && modules.some((name) => table.startsWith(`${name}.`)),
+  );
   const prices = own.map(([table, { text }]) => `${text} in ${table}`);
   return own.length === 0 ? undefined : `Beside the fee, a new row locks a deposit until it is removed: ${prices.join(", ")}.`;
 }

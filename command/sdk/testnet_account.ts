@@ -11,7 +11,7 @@ import { parseAccount, readAccount } from "./account.ts";
 import { answered, type NodeChoice, nameOf, rpcOf } from "./node_option.ts";
 
 export const fromOption = (): Option =>
-  new Option("--from <index>", "on a testnet: sign with this funded account, such as 0").conflicts("seedFile");
+  new Option("--from <index>", "on a testnet: sign with this public account, such as 0").conflicts("seedFile");
 
 export interface SignerChoice extends NodeChoice {
   readonly seedFile?: string | undefined;

@@ -56,11 +56,12 @@ t.test("a consortium of four and a candidate", async (t) => {
   });
 
   await t.test("the candidate writes once it is admitted, and a removed member no longer does", async (t) => {
-    await t.rejects(boardOf(4).post({ id: 4 }), /writes for no member/);
+    t.match(await boardOf(4).post({ id: 4 }), { ok: false, advice: /writes for no member/ });
     t.equal(await net.command("admit 4"), "node 4 is a member");
-    await boardOf(4).post({ id: 4 });
+    t.match(await boardOf(4).post({ id: 4 }), { ok: true });
     t.equal(await net.command("remove 1"), "node 1 is no member any more");
-    await t.rejects(createClient({ url: net.urls[0], account: net.accounts[1] }).use(application).board.post({ id: 5 }), /notMember/);
+    const removed = createClient({ url: net.urls[0], account: net.accounts[1] }).use(application).board;
+    t.match(await removed.post({ id: 5 }), { ok: false, advice: /writes for no member/ });
     t.match(await boardOf(0).posts.get({ id: 4 }), { value: { member: net.accounts[4].id, members: 5 } });
     await t.rejects(net.command("admit 4"), /a member already/);
     t.equal((await runSealstone("module", "board", "strike", "--id", "4", "--from", "0", "--node", net.urls[0], "--json")).code, 0);

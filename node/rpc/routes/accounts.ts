@@ -1,5 +1,6 @@
 /** `GET /v1/accounts/:id`: an account with its proof, and what modules know of it. */
 
+import { isConsortium } from "../../../crypto/planned_consortium.ts";
 import { accountRoute } from "../../../types/rpc/chain.ts";
 import { withFields } from "../../modules/added_fields.ts";
 import { type HostedModule, viewOf } from "../../modules/interface.ts";
@@ -16,12 +17,15 @@ export function serveAccount(core: NodeCore, modules: readonly HostedModule[]): 
     accountRoute,
     adding.map(({ part }) => part.fields),
   );
-  return serve(route, ({ id, asset, stale, fast, pendingNonce, pendingIndex }) =>
-    whenReady(core.account({ account: id, asset, pendingNonce, pendingIndex }, { fast, stale }), (response) => {
+  // OG1: the clients of a consortium name no asset.
+  const defaultAsset = isConsortium(core.genesis) ? core.genesis.parameters.feeAsset : 0;
+  return serve(route, ({ id, asset: given, stale, fast, pendingNonce, pendingIndex }) => {
+    const asset = given || defaultAsset;
+    return whenReady(core.account({ account: id, asset, pendingNonce, pendingIndex }, { fast, stale }), (response) => {
       if (response === undefined) return failureResponse(NO_ACCOUNTS);
       // The fields of modules follow these in the response.
       const first = { account: id, asset, record: response.record, nonces: response.nonces };
       return Object.assign(first, ...adding.map(({ part, view }) => part.read(view, id)), response);
-    }),
-  );
+    });
+  });
 }
