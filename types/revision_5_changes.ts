@@ -34,6 +34,11 @@ export const REVISION_5_CHANGES = {
     modules: ["members"],
     without: "A validator and its bond are lost for good if its owner hands them to a mistyped account.",
   },
+  lastingVotes: {
+    revision: 5,
+    modules: ["members"],
+    without: "A validator can drop the votes to expel it, again and again, by leaving the set for one epoch.",
+  },
   checkedPages: {
     revision: 5,
     modules: ["kernel"],

@@ -42,11 +42,11 @@ export class ModelMembers {
     };
   }
 
-  refuses({ sender, isRequest = false }: Pick<Terms, "sender" | "isRequest">): boolean {
+  refuses({ sender, nonce, isRequest = false }: Pick<Terms, "sender" | "nonce" | "isRequest">): boolean {
     if (this.#consortium === undefined) return false;
     if (!isRequest) return this.#memberOf(sender) === undefined;
     const own = this.table().find(({ owner }) => owner === sender);
-    const isInvited = own?.isSeated !== true && this.#sponsorOf("invitations", sender) !== undefined;
+    const isInvited = nonce === 0 && own?.isSeated !== true && this.#sponsorOf("invitations", sender) !== undefined;
     return own?.isAdmitted !== true && !isInvited;
   }
 

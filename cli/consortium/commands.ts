@@ -8,12 +8,14 @@ import { generateSeed } from "../../client/keys.ts";
 import { usageFailure } from "../../command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../../command/result.ts";
 import { parseAccount, readAccount } from "../../command/sdk/account.ts";
+import { printable } from "../../command/sdk/client.ts";
 import { integer, required } from "../../command/sdk/command_input.ts";
 import { command } from "../../command/sdk/command_table.ts";
 import type { CommandTable } from "../../command/sdk/commands.ts";
 import {
   addWriterSlots,
   admit,
+  changeOwner,
   fetchMembers,
   type MemberAccess,
   readCandidate,
@@ -23,25 +25,28 @@ import {
 } from "../../command/sdk/consortium.ts";
 import { warn } from "../../command/sdk/outcome.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { isConsortiumEntry } from "../../crypto/planned_consortium.ts";
 import { memberNamed, whyNeeded } from "../../modules/members/commands/hints.ts";
 import { describeMembers } from "../../modules/members/commands/status_text.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../node/config/config.ts";
 import { readJsonFile } from "../../node/config/json_file.ts";
 import { readJson } from "../../node/config/json_text.ts";
 import { readPassphrase } from "../../node/config/passphrase.ts";
-import { fromHex } from "../../types/bytes.ts";
+import { agreedCodeIn } from "../../node/modules/application_code.ts";
+import { fromHex, toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { membersRoute } from "../../types/members/routes.ts";
-import { consortium } from "../../types/modules/consortium.ts";
+import type { Values } from "../../types/modules/declaration.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { writeSeed } from "../keys.ts";
 import { writeNewFile } from "../upgrade_files.ts";
 import {
   type Charter,
   charterText,
   foundConsortium,
+  founderIndexOf,
   RPC_PORT_DEFAULT,
   readCharter,
+  verifyCharter,
   writeLocalConsortium,
   writeMemberConfig,
   writeMemberKeys,
@@ -53,7 +58,7 @@ const CONFIG = { "--config <file>": required("the member's config.json, which na
 const MEMBER = {
   ...CONFIG,
   ...PASSPHRASE,
-  "--owner <file>": "the key of the member's owner, after `sealstone validator owner` (default: the validator's own key)",
+  "--owner <file>": "the key of the member's owner, after `sealstone consortium change-owner` (default: the validator's own key)",
 } as const;
 const FOUNDING = {
   "--application <file>": required("the application that the consortium runs"),
@@ -86,7 +91,7 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
     async run(input) {
       const charter = await foundConsortium(input.members, input);
       writeNewFile(input.out, charterText(charter));
-      if (input.members.length < 4) warn("Fewer than four members tolerate no failure, and none of them can be replaced.");
+      if (input.members.length < 4) warn("Three members tolerate no failure and can remove nobody. All three must vote to admit a fourth.");
       printCharter(charter, `Wrote ${input.out}. Each member runs \`sealstone consortium join\` with it.`, input);
     },
   }),
@@ -95,16 +100,22 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
     input: {
       "<directory>": "the folder that keygen has made",
       "<consortium>": "the file that found has written",
+      "--application <file>": "your own copy of the application, with which a founder checks that file",
       "--rpc-port <port>": { about: "the port of the node's RPC", default: `${RPC_PORT_DEFAULT}`, parse: integer(1, 65_535) },
       ...PASSPHRASE,
     },
-    examples: ["consortium join acme consortium.json"],
-    async run({ directory, consortium: file, rpcPort, passphraseFile, json }) {
+    examples: ["consortium join acme consortium.json --application permits.ts"],
+    async run({ directory, consortium: file, application, rpcPort, passphraseFile, json }) {
       const charter = await readCharter(file);
       const passphrase = () => readPassphrase(PASSPHRASE_ENV, passphraseFile);
-      const { isFounder } = await writeMemberConfig(directory, charter, { rpcPort, passphrase });
+      const isFounder = (await founderIndexOf(directory, charter)) >= 0;
+      if (isFounder && application === undefined) throw usageFailure("a founder checks the consortium's file; add --application FILE");
+      // A newcomer may have a later release and a later application. It compares the chain id with those who have checked.
+      const parameters = isFounder && application !== undefined ? await verifyCharter(charter, application) : undefined;
+      await writeMemberConfig(directory, charter, { rpcPort, passphrase });
       const asking = isFounder ? "" : `\nYou are no founder. Send ${join(directory, "request.json")} to the members, who vote on it.`;
-      printCharter(charter, `Wrote ${join(directory, "config.json")}. Compare the chain id with the other members.${asking}`, { json });
+      const next = `Wrote ${join(directory, "config.json")}. Compare the chain id with the other members.${asking}`;
+      printCharter({ ...charter, parameters }, next, { json });
     },
   }),
   "consortium init": command({
@@ -171,6 +182,19 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
       print({ member: id }, "You are leaving. Keep the node running until `consortium members` says that it may be stopped.", input);
     },
   }),
+  "consortium change-owner": command({
+    about: "let a new key control this member, in place of the validator's own key or the present owner's",
+    input: { "<seed-file>": "the new key, which is made if the file does not exist", ...MEMBER },
+    examples: ["consortium change-owner owner.seed --config acme/config.json"],
+    async run(input) {
+      const [member, { seedFile }] = [await readMember(input), input];
+      const id = await idOf(member);
+      if (!existsSync(seedFile)) writeSeed(seedFile, generateSeed());
+      const owner = await readAccount(seedFile);
+      await changeOwner(member, owner);
+      print({ member: id, owner: owner.id, seedFile }, `The key in ${seedFile} now controls this member. Name it with --owner.`, input);
+    },
+  }),
   "consortium add-writer": command({
     about: "let another account write for this member, such as that of a program",
     input: { "<seed-file>": "the writer's key; a new one is made if the file does not exist", ...MEMBER },
@@ -210,12 +234,27 @@ function parametersIn(text: string): unknown {
 }
 
 /** Shows all that a member must check: the chain id covers the founders, the parameters and the hash. */
-function printCharter({ genesis }: Charter, next: string, choice: JsonChoice): void {
-  const planned = genesis.plan?.modules.find(isConsortiumEntry)?.parameters as Uint8Array;
-  const { applicationHash = "" } = consortium.parameters.decode(planned, 0) ?? {};
+function printCharter({ genesis, parameters }: Charter & { readonly parameters?: Values | undefined }, next: string, choice: JsonChoice) {
+  const { applicationHash = "" } = agreedCodeIn(genesis.plan?.modules ?? []) ?? {};
   const [chainId, members] = [chainIdOf(genesis), genesis.validators.map(({ ed25519PublicKey }) => ed25519PublicKey)];
-  const facts = formatTable([["Chain id", chainId], ["Application", applicationHash], ...members.map((id) => ["Founder", id])]);
-  print({ chainId, applicationHash, members }, `${facts}\n\n${next}`, choice);
+  const shown = parameters && JSON.stringify(parameters, plainValueOf);
+  const facts = formatTable([
+    ["Chain id", chainId],
+    ["Application", applicationHash],
+    ...(shown === undefined
+      ? []
+      : [
+          ["Parameters", printable(shown)],
+          ["Sealed", genesis.parameters.sealingSuite === SEALING_SUITES.none ? "no" : "yes"],
+        ]),
+    ...members.map((id) => ["Founder", id]),
+  ]);
+  print({ chainId, applicationHash, members, ...(shown && { parameters: JSON.parse(shown) }) }, `${facts}\n\n${next}`, choice);
+}
+
+function plainValueOf(_: string, value: unknown): unknown {
+  if (value instanceof Uint8Array) return toHex(value);
+  return typeof value === "bigint" ? String(value) : value;
 }
 
 async function idOf(member: MemberAccess): Promise<AccountId> {
@@ -237,8 +276,8 @@ async function printVotes(
   const { members, seats } = await fetchMembers(member);
   const [about, needed] = [members.find((each) => each.member === id), Math.floor((2 * seats.length) / 3) + 1];
   // The votes are dropped once the member's seat has changed.
-  const votes =
-    (about?.isSeated === true) === (side === "admitting") && about?.[side].length === 0 ? needed : (about?.[side].length ?? needed);
+  const isDone = about === undefined || (side === "admitting" ? about.isSeated : about.expelling.length === 0);
+  const votes = isDone ? needed : about[side].filter((voter) => seats.some((seat) => seat.member === voter)).length;
   const what = side === "admitting" ? "to admit" : "to remove";
   print({ member: id, votes, needed }, `You have voted ${what} ${id}.\nIt has ${votes} of the ${needed} votes that are needed.`, choice);
 }

@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import * as z from "zod";
 import { usageFailure } from "../../command/failure.ts";
 import { isLoopback } from "../../command/hosts.ts";
@@ -15,7 +16,15 @@ import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { whyNoAddress } from "../../modules/members/commands/hints.ts";
 import { HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
-import { chainName, genesisFileSchema, genesisOfJson, genesisToFile, validatorSchema } from "../../node/config/genesis_file.ts";
+import {
+  chainName,
+  genesisFileSchema,
+  genesisOfJson,
+  genesisToFile,
+  genesisToJson,
+  type ValidatorJson,
+  validatorSchema,
+} from "../../node/config/genesis_file.ts";
 import { genesisTemplateSchema } from "../../node/config/genesis_template.ts";
 import { describeIssues, readJsonFile } from "../../node/config/json_file.ts";
 import { keyFileText, newKeys, readKeyFile } from "../../node/config/key_store.ts";
@@ -24,7 +33,7 @@ import type { Passphrase } from "../../node/config/passphrase.ts";
 import { NO_NAMES } from "../../node/config/plan_names.ts";
 import { readTextFileSync } from "../../node/config/text_file.ts";
 import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
-import { codeOf } from "../../node/modules/application_code.ts";
+import { agreedCodeIn, codeOf } from "../../node/modules/application_code.ts";
 import { loadApplication } from "../../node/modules/application_file.ts";
 import { createGenesis, publicPartOf } from "../../node/operator/new_genesis.ts";
 import { peerIdOfSeed } from "../../p2p/transport/peer_id.ts";
@@ -33,6 +42,8 @@ import { jsonText } from "../../testnet/export/parts.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { CONSORTIUM_MEMBERS, consortium, withoutMoney } from "../../types/modules/consortium.ts";
+import type { Values } from "../../types/modules/declaration.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { foundingModulesOf } from "../founding_modules.ts";
 
@@ -53,6 +64,11 @@ export interface Charter {
 export const RPC_PORT_DEFAULT = 8080;
 const PEER_PORT_DEFAULT = 4001;
 const LOCAL_MEMBERS = 4;
+/** E15: a set of one or two can never grow. */
+const FOUNDERS_MIN = 3;
+
+const CHANGED =
+  "not joined: the file has other rules than `sealstone consortium found` writes. It was edited, or written by another release; have it made again";
 
 const address = z.string().refine((text) => text !== "" && whyNoAddress(text) === undefined, { error: "must be a node's address" });
 const memberSchema = strict({ address, keys: validatorSchema });
@@ -90,6 +106,8 @@ export async function foundConsortium(memberFiles: readonly string[], options: F
     ({ keys }, at) => members.findIndex((each) => each.keys.ed25519PublicKey === keys.ed25519PublicKey) < at,
   );
   if (repeated >= 0) throw usageFailure(`${memberFiles[repeated]} has the keys of an earlier file; each organisation makes its own`);
+  if (members.length < FOUNDERS_MIN)
+    throw usageFailure(`a consortium needs ${FOUNDERS_MIN} founders, since fewer could never admit a member; four tolerate a failure`);
   const application = await loadApplication(applicationFile);
   const { api } = application;
   if (api.id === consortium.id || api.name === consortium.name)
@@ -97,17 +115,64 @@ export async function foundConsortium(memberFiles: readonly string[], options: F
   const { planned, mistakes } = encodeModules([{ name: api.name, parameters }], { modules: [{ api }], names: NO_NAMES });
   const issues = mistakes.map(({ path, message }) => ({ path: path.slice(2), message }));
   if (issues.length > 0) throw usageFailure(`--parameters of ${api.name}, a JSON object:\n${describeIssues({ issues }).join("\n")}`);
+  const genesis = await genesisOf({
+    name,
+    sealed,
+    founders: members.map(({ keys }) => keys),
+    applicationFile,
+    planned,
+    timeMs: Date.now(),
+  });
+  return { genesis, addresses: members.map((member) => member.address) };
+}
+
+/** OG6: whoever founds could give itself more weight, or change a rule, and all would still see one chain id. So a founder makes the genesis
+ *  again, from its own file of the application. Returns the application's parameters. Throws CommandFailure "usage". */
+export async function verifyCharter({ genesis }: Charter, applicationFile: string): Promise<Values> {
+  const application = await loadApplication(applicationFile);
+  const { api } = application;
+  const entries = genesis.plan?.modules ?? [];
+  const [own, agreed] = [codeOf(application).applicationHash, agreedCodeIn(entries)?.applicationHash];
+  if (own !== agreed) throw usageFailure(`not joined: the consortium is for a file with the SHA-256 ${agreed}, and yours has ${own}`);
+  const bytes = entries.find(({ id }) => id === api.id)?.parameters;
+  const parameters = bytes?.length === api.parameters.bytes ? api.parameters.decode(bytes, 0) : undefined;
+  if (parameters === undefined) throw usageFailure(CHANGED);
+  const expected = await genesisOf({
+    name: genesis.name,
+    sealed: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
+    founders: genesisToJson(genesis).validators,
+    applicationFile,
+    planned: [plannedModuleOf(api, parameters)],
+    timeMs: genesis.timeMs,
+  });
+  if (!isDeepStrictEqual(genesisToJson(expected), genesisToJson(genesis))) throw usageFailure(CHANGED);
+  return parameters;
+}
+
+interface Terms {
+  readonly name: string;
+  readonly sealed: boolean;
+  readonly founders: readonly ValidatorJson[];
+  readonly applicationFile: string;
+  /** The application with its parameters. */
+  readonly planned: readonly PlannedModule[];
+  readonly timeMs: number;
+}
+
+async function genesisOf({ name, sealed, founders, applicationFile, planned, timeMs }: Terms): Promise<Genesis> {
+  const application = await loadApplication(applicationFile);
   const sealingSuite = sealed ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none;
-  const { modules: _, ...plain } = genesisTemplateSchema.parse({ parameters: { sealingSuite } });
+  const { modules: _, ...plain } = genesisTemplateSchema.parse({ timeMs, parameters: { sealingSuite } });
   const modules = [plannedModuleOf(consortium, codeOf(application)), ...planned].sort((left, right) => left.id - right.id);
+  const plan = { name: application.api.name, sequence: 0, height: 0, modules };
   const genesis = await createGenesis({
     name,
-    template: withoutMoney({ ...plain, members: CONSORTIUM_MEMBERS, plan: { name: api.name, sequence: 0, height: 0, modules } }),
-    validators: members.map(({ keys }) => ({ ...keys, weight: 1 })),
+    template: withoutMoney({ ...plain, members: CONSORTIUM_MEMBERS, plan }),
+    validators: founders.map((keys) => ({ ...keys, weight: 1 })),
     modules: await foundingModulesOf(undefined, applicationFile, []),
     applicationFile,
   });
-  return { genesis: { ...genesis, private: true }, addresses: members.map((member) => member.address) };
+  return { ...genesis, private: true };
 }
 
 export const charterText = ({ genesis, addresses }: Charter): string => jsonText({ addresses, genesis: genesisToFile(genesis) });
@@ -121,16 +186,26 @@ export async function readCharter(path: string): Promise<Charter> {
   return { genesis: { ...genesis, private: true }, addresses };
 }
 
+/** The organisation's place among the founders, or -1. Throws CommandFailure "usage" if the charter has other keys or another address for it. */
+export async function founderIndexOf(directory: string, { genesis, addresses }: Charter): Promise<number> {
+  const own = await readMemberFile(directory);
+  const founders = genesisToJson(genesis).validators;
+  const index = founders.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own.keys.ed25519PublicKey);
+  if (index >= 0 && !isDeepStrictEqual({ address: addresses[index], keys: founders[index] }, own))
+    throw usageFailure("not joined: the file names you with other keys or another address than your member.json; have it made again");
+  return index;
+}
+
+const readMemberFile = (directory: string) => readJsonFile(join(directory, "member.json"), "member", memberSchema, warn);
+
 /** Writes `genesis.json` and `config.json` beside the member's keys, and `request.json` unless it is a founder. Only that needs the
  *  passphrase. */
 export async function writeMemberConfig(
   directory: string,
   { genesis, addresses }: Charter,
   { rpcPort, passphrase }: { readonly rpcPort: number; readonly passphrase: () => Promise<string | Passphrase> },
-): Promise<{ readonly id: string; readonly isFounder: boolean }> {
-  const own = await readJsonFile(join(directory, "member.json"), "member", memberSchema, warn);
-  const id = own.keys.ed25519PublicKey;
-  const index = genesis.validators.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === id);
+): Promise<void> {
+  const [own, index] = [await readMemberFile(directory), await founderIndexOf(directory, { genesis, addresses })];
   const config = {
     genesis: "genesis.json",
     keyFile: "keys.json",
@@ -150,7 +225,6 @@ export async function writeMemberConfig(
     files.push({ path: "request.json", text: jsonText({ request: toHex(bytes) }) });
   }
   writeNew(directory, files);
-  return { id, isFounder: index >= 0 };
 }
 
 /** Four members on this machine, in the folders `member0` to `member3`. Each has its passphrase in a file. */

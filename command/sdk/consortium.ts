@@ -72,11 +72,28 @@ export function readCandidate(bytes: Uint8Array, chainId: ChainId): Candidate {
 
 /** Casts the member's vote for the candidate. The first voter also invites and registers it. */
 export async function admit(member: MemberAccess, { id, bytes }: Candidate): Promise<void> {
+  // Read before the members, since another voter may register it at any moment.
+  const isUsed = await hasSent(id, member);
   if (!(await fetchMembers(member)).members.some((each) => each.member === id)) {
+    if (isUsed) throw usageFailure("this request has been used; the organisation applies again with new keys, by `consortium keygen`");
     await sendOperations(member, slotsOf(consortium.operations.invite, { account: id }));
     await submit(member, bytes);
   }
   await sendRequest(member, { type: "approve", member: id, isExpulsion: false });
+}
+
+/** E13: offers the member to the account, which accepts with the one request that its invitation allows (OG3). */
+export async function changeOwner(member: MemberAccess, owner: Account): Promise<void> {
+  if (await hasSent(owner.id, member)) throw usageFailure("this key has been used; name a new file");
+  const operation = { type: "owner", owner: owner.id } as const;
+  await sendRequest(member, operation);
+  await sendOperations(member, slotsOf(consortium.operations.invite, { account: owner.id }));
+  await sendRequest({ ...member, account: owner }, operation);
+}
+
+async function hasSent(account: AccountId, member: MemberAccess): Promise<boolean> {
+  const { nonces } = answered(await rpcOf(member).account({ account, asset: NO_MONEY.parameters.feeAsset }), member);
+  return nonces !== undefined && (nonces.base > 0 || nonces.used.length > 0);
 }
 
 export async function fetchMembers(member: Pick<MemberAccess, "node">) {

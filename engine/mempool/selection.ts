@@ -45,6 +45,9 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
   let misfits = 0;
   const gasFractionOf = parts > 1 ? selection.gasFractionOf : undefined;
   const gasShare = selected.reduce<number>((left, each) => left - (gasFractionOf?.(each) ?? 0), 1) / parts;
+  // At odd heights an author's first transaction may exceed the share, or a large one would starve. At even heights it may not, or a flood
+  // of large ones would starve all others.
+  const mayFirstExceed = height % 2 === 1;
   const isFull = (): boolean => selected.length >= countMax || misfits === SELECT_MISFITS_MAX;
 
   /** `used` is how much of its share the transaction's author has used; undefined in the second pass. */
@@ -56,9 +59,8 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
     const length = isRow ? rows.lengthOf(pooled) : pooled.bytes.length;
     const gas = used === undefined ? 0 : (gasFractionOf?.(pooled) ?? 0);
     if (used !== undefined) {
-      // An author's first transaction may exceed the share, or a large one would starve. One that does not fit ends the share, so that
-      // its sender's later ones cannot overtake it.
-      if (used.gas > 0 && used.gas + gas > gasShare) {
+      // A transaction that does not fit ends the share, so that its sender's later ones cannot overtake it.
+      if ((used.gas > 0 || !mayFirstExceed) && used.gas + gas > gasShare) {
         used.count = countMax;
         return void passedOver.push(pooled);
       }

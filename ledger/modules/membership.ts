@@ -71,19 +71,23 @@ export class Membership {
   }
 
   /** OG2: whether the sender of the transaction in the reader may not send it. */
-  refusesLoaded({ words, kind }: Pick<TransactionReader, "words" | "kind">): boolean {
-    return this.#writers !== undefined && this.refuses(words, PAYLOAD.sender, kind === TRANSACTION_KINDS.member ? "request" : "other");
+  refusesLoaded(reader: Pick<TransactionReader, "words" | "kind" | "nonce">): boolean {
+    if (this.#writers === undefined) return false;
+    if (reader.kind !== TRANSACTION_KINDS.member) return this.refuses(reader.words, PAYLOAD.sender, "other");
+    return this.refuses(reader.words, PAYLOAD.sender, reader.nonce === 0 ? "firstRequest" : "laterRequest");
   }
 
   /** OG2: whether the account at word `at` may not send. A request about members has other senders than any other transaction. */
-  refuses(words: Uint32Array, at: number, kind: "request" | "other" | "any"): boolean {
+  refuses(words: Uint32Array, at: number, kind: "firstRequest" | "laterRequest" | "other" | "any"): boolean {
     if (this.#writers === undefined) return false;
     const account = idText<AccountId>(words, at);
-    if (kind !== "request" && this.#memberOf(account, words, at) !== undefined) return false;
+    const isRequest = kind === "firstRequest" || kind === "laterRequest";
+    if (!isRequest && this.#memberOf(account, words, at) !== undefined) return false;
     if (kind === "other") return true;
     const own = this.#current.byOwner.get(account);
     if (own !== undefined && (own.isAdmitted || own.isSeated)) return !own.isAdmitted;
-    return this.#sponsorOf(this.#invitations, words, at) === undefined;
+    // OG3: an invitation is good for one request, so it gives nothing to a candidate that was rejected or a member that was removed.
+    return kind === "laterRequest" || this.#sponsorOf(this.#invitations, words, at) === undefined;
   }
 
   #memberOf(account: AccountId, words: Uint32Array, at: number): AccountId | undefined {

@@ -68,7 +68,7 @@ export class TestConsortium {
     requireOk(chain.send(this.members[0] as AccountId, slotsOf(consortium.operations.invite, { account: id })));
     requireOk(chain.send(id, { type: "register", address: "", keys: keysOf(id), store: ANY_STORE, proof }));
     for (const voter of this.members) requireOk(chain.send(voter, { type: "approve", member: id, isExpulsion: false }));
-    this.#change(chain, [...this.members, id]);
+    this.change(chain, [...this.members, id]);
   }
 
   remove(chain: Chain, id: AccountId): void {
@@ -78,14 +78,15 @@ export class TestConsortium {
     // Among fewer than four, the others alone are no quorum.
     const voters = others.length < 3 ? [...others, id] : others;
     for (const voter of voters) requireOk(chain.send(voter, { type: "approve", member: id, isExpulsion: true }));
-    this.#change(chain, others);
+    this.change(chain, others);
   }
 
   addWriter(chain: Chain, { member, writer }: Readonly<Record<"member" | "writer", AccountId>>): void {
     requireOk(chain.send(member, slotsOf(consortium.operations.addWriter, { account: writer, consent: new Uint8Array(64) })));
   }
 
-  #change(chain: Chain, members: readonly AccountId[]): void {
+  /** Ends the epoch, with these validators in the next one. */
+  change(chain: Chain, members: readonly AccountId[]): void {
     this.members = members;
     this.#seated = members;
     chain.execute([]);

@@ -11,6 +11,13 @@ import type { Machine } from "../machine/machine.ts";
 type Choice = Pick<NodeConfig, "closed" | "open">;
 type Chain = Pick<Genesis, "application" | "private">;
 
+interface Known extends Pick<NodeConfig, "peers"> {
+  readonly members: readonly Member[];
+  /** The time of the last final block. */
+  readonly nowMs: number;
+  readonly genesis: Genesis;
+}
+
 /** Raw bytes need no account and pay no fee, so any peer could read and fill that log. */
 export const isPrivateChain = (chain: Chain): boolean => chain.private === true || chain.application === "null";
 
@@ -28,7 +35,12 @@ export function closedOptionsOf(
     ...closed,
     ...(isConsortium(identity.genesis) && {
       isMember: (peer) =>
-        isOfMember(peer, { members: application.query("candidates").all, genesis: identity.genesis, peers: config.peers }),
+        isOfMember(peer, {
+          members: application.query("candidates").all,
+          nowMs: replica.status.blockTimeMs ?? 0,
+          genesis: identity.genesis,
+          peers: config.peers,
+        }),
     }),
     isValidatorKey(key) {
       const hasKey = ({ validators }: ValidatorSet): boolean => validators.some(({ ed25519PublicKey }) => ed25519PublicKey === key);
@@ -41,20 +53,21 @@ export function closedOptionsOf(
 }
 
 /** OG9: whether the peer is the node of an organisation that the members have admitted, and that is no validator now. A founder's
- *  address is in the configuration, and any other one on the chain. */
+ *  first address is in the configuration, and any other one on the chain. */
 export function isOfMember(
   peer: { readonly id: string; readonly key: string | undefined },
-  { members, genesis, peers }: { readonly members: readonly Member[]; readonly genesis: Genesis } & Pick<NodeConfig, "peers">,
+  { members, nowMs, genesis, peers }: Known,
 ): boolean {
+  const voiceMs = genesis.members?.voiceMs ?? 0;
   const seated = members.filter(({ isSeated }) => isSeated).map(({ id }) => id);
   const haveQuorum = (votes: readonly AdmissionVote[]): boolean =>
-    isQuorum(votes.filter(({ member }) => seated.includes(member)).length, seated.length);
+    isQuorum(votes.filter(({ member, timeMs }) => seated.includes(member) && timeMs + voiceMs > nowMs).length, seated.length);
   const hasPeerId = (address: string): boolean => address.endsWith(`/p2p/${peer.id}`);
   const founder = peers.find(({ addresses }) => addresses.some(hasPeerId))?.validator;
   const founderId = founder === undefined ? undefined : genesis.validators[founder]?.ed25519PublicKey;
-  return members.some(
-    ({ id, keys, address, isAdmitted, admitting, expelling }) =>
-      (keys.ed25519PublicKey === peer.key || hasPeerId(address) || id === founderId) &&
-      (isAdmitted || (haveQuorum(admitting) && !haveQuorum(expelling))),
-  );
+  return members.some(({ id, keys, address, isAdmitted, admitting, expelling }) => {
+    const isFirstMachine = id === founderId && address === "" && keys.ed25519PublicKey === id;
+    const isItsNode = keys.ed25519PublicKey === peer.key || hasPeerId(address) || isFirstMachine;
+    return isItsNode && (isAdmitted || haveQuorum(admitting)) && !haveQuorum(expelling);
+  });
 }

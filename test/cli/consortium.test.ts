@@ -69,7 +69,26 @@ const untilReady = (name) =>
   );
 const post = (title, seed, name = "acme") =>
   run("module", "notices", "post", "--title", title, "--seed-file", at(seed), "--node", urlOf(name));
-const joinAs = (name) => succeed("consortium", "join", at(name), at("consortium.json"), "--rpc-port", new URL(urlOf(name)).port);
+const joinAs = (name, ...more) =>
+  succeed("consortium", "join", at(name), at("consortium.json"), "--rpc-port", new URL(urlOf(name)).port, ...more);
+
+/** What the organisation that founds could try. All founders would still see one chain id. */
+async function refusesDoctoredFiles(t) {
+  const check = (file, ...more) => run("consortium", "join", at("globex"), at(file), ...more);
+  t.match(await check("consortium.json"), { code: 1, text: /add --application/ });
+  t.match(await check("consortium.json", "--application", at("notices_2.ts")), { code: 1, text: /and yours has/ });
+  for (const [doctor, text] of [
+    [({ genesis }) => Object.assign(genesis.validators[0], { weight: 7 }), /other rules/],
+    [({ genesis }) => Object.assign(genesis.members, { voiceMs: 1 }), /other rules/],
+    [({ genesis }) => Object.assign(genesis.validators[1], { sealingPublicKey: genesis.validators[0].sealingPublicKey }), /other keys/],
+  ]) {
+    const charter = JSON.parse(readFileSync(at("consortium.json"), "utf8"));
+    doctor(charter);
+    writeFileSync(at("doctored.json"), JSON.stringify(charter));
+    t.match(await check("doctored.json", "--application", at("notices.ts")), { code: 1, text });
+  }
+  t.notOk(existsSync(at("globex/config.json")));
+}
 
 t.test("OG6: each organisation makes its own keys, one command founds, and a writer writes", async (t) => {
   for (const [index, name] of NAMES.entries())
@@ -81,7 +100,10 @@ t.test("OG6: each organisation makes its own keys, one command founds, and a wri
   t.match(await run("consortium", "keygen", at("acme"), "--address", "/ip4/127.0.0.1/tcp/1"), { code: 1, text: /is never replaced/ });
   t.match(await run("consortium", "keygen", at("none"), "--address", "example.org"), { code: 1, text: /--address/ });
   const [chainId] = /[0-9a-f]{64}/.exec(await succeed(...found, "--parameters", '{"noticesMax":1000}', ...out));
-  for (const name of FOUNDERS) t.match(await joinAs(name), chainId);
+  t.match(await run(...found.toSpliced(2, 2), "--out", at("two.json")), { code: 1, text: /needs 3 founders/ });
+  await refusesDoctoredFiles(t);
+  for (const name of FOUNDERS)
+    t.match(await joinAs(name, "--application", at("notices.ts")), new RegExp(`${chainId}[^]*"noticesMax":1000`));
   for (const name of FOUNDERS) start(name, "notices.ts");
   for (const name of FOUNDERS) await untilReady(name);
   await succeed("account", "create", "--out", at("stranger.seed"));
@@ -154,7 +176,14 @@ t.test("OG2: a vote removes a member as writer, as validator and from the networ
   const [writer] = /[0-9a-f]{64}/.exec(await succeed("consortium", "add-writer", at("app.seed"), ...configOf("acme")));
   await succeed("consortium", "remove-writer", writer, ...configOf("acme"));
   t.equal((await post("late", "app.seed")).code, 1);
-  await succeed("consortium", "leave", ...configOf("initech"));
+});
+
+t.test("OG3: a new key takes a member over, and the old one controls nothing", async (t) => {
+  t.match(await run("validator", "owner", at("app.seed"), ...configOf("initech")), { code: 1, text: /change-owner/ });
+  t.match(await run("consortium", "change-owner", at("app.seed"), ...configOf("initech")), { code: 1, text: /has been used/ });
+  await succeed("consortium", "change-owner", at("owner.seed"), ...configOf("initech"));
+  t.match(await run("consortium", "leave", ...configOf("initech")), { code: 1, text: /owns no member/ });
+  await succeed("consortium", "leave", ...configOf("initech"), "--owner", at("owner.seed"));
 });
 
 t.test("OG6: a consortium on one machine, which leaves nothing after a mistake", async (t) => {

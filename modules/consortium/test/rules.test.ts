@@ -84,12 +84,38 @@ t.test("OG2, OG3: only an invited account registers, and it writes once it is a 
   t.same([run.send(E, registration(E)), run.send(WRITER, registration(WRITER))], ["notMember", "notMember"]);
   t.equal(call(D, "invite", { account: E }), "ok");
   t.same([run.send(E, registration(E)), mayWrite(E)], ["ok", false]);
+  t.equal(run.send(E, { type: "address", address: "" }), "notMember", "the invitation is good for one request");
+  t.equal(call(D, "invite", { account: accountAt(9) }), "ok");
   for (const voter of [A, B, C]) vote(voter, D, true);
-  t.equal(run.send(E, { type: "address", address: "" }), "notMember", "the invitation ends with its member");
+  t.equal(run.send(accountAt(9), registration(accountAt(9))), "notMember", "the invitation ends with its member");
   const other = found();
   other.members.admit(other.run, E);
   t.equal(other.mayWrite(E), true);
   t.equal(members.members.length, 4);
+});
+
+t.test("OG3: a removed member sends no request, although its inviter is still a member", async (t) => {
+  const { run, members } = found();
+  members.admit(run, E);
+  t.equal(run.send(E, { type: "address", address: "" }), "ok");
+  members.remove(run, E);
+  t.same([run.send(E, { type: "address", address: "" }), run.send(E, registration(E))], ["notMember", "notMember"]);
+});
+
+t.test("E14: a member keeps the votes against it when it is out of the set for an epoch", async (t) => {
+  const { run, members, mayWrite, vote } = found();
+  members.admit(run, E);
+  for (const voter of [A, B, C]) vote(voter, E, true);
+  members.change(run, [A, B, C, D]);
+  members.change(run, [A, B, C, D, E]);
+  t.equal(mayWrite(E), false, "three of the four were a quorum");
+
+  const slow = found();
+  slow.members.admit(slow.run, E);
+  for (const voter of [A, B]) slow.vote(voter, E, true);
+  slow.members.change(slow.run, [A, B, C, D]);
+  slow.members.change(slow.run, [A, B, C, D, E]);
+  t.same([slow.vote(C, E, true), slow.mayWrite(E), slow.vote(D, E, true), slow.mayWrite(E)], ["ok", true, "ok", false]);
 });
 
 t.test("OG5: a member's invitations are limited, and another one can still invite", async (t) => {

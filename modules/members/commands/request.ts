@@ -23,6 +23,7 @@ import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../command/
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { ValidatorKeys } from "../../../crypto/key_file.ts";
+import { isConsortium } from "../../../crypto/planned_consortium.ts";
 import { type NodeConfig, PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
@@ -147,6 +148,7 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
     (keys ??= await keysIn(values["key-file"] ?? keyFileIn(config ?? (await configOf()))));
   const owner = values.owner === undefined ? accountOfKeys(await ownKeys()) : await ownerIn(values.owner, keysIn);
   const { chainId, genesis } = answered(await rpcOf({ node }).genesis(), { node });
+  if (isConsortium(genesis)) refuseIf(whyNotInConsortium(command, memberOf(owner.id, members) !== undefined));
   const operation = await operationOf(command, { words, members, ownKeys, keysIn, owner, chainId, isExpulsion: values.expel === true });
   return send(operation, { node, owner, members, chainId, genesis, json: values.json });
 }
@@ -157,6 +159,13 @@ function keyFileIn({ keyFile, signer }: NodeConfig): string {
   throw usageFailure(
     "this node has a remote signer, and no keys to sign with; run this on the signer's host, with --key-file FOLDER/validator.key and --node URL",
   );
+}
+
+/** OG3: a consortium has commands of its own for what needs a new account. */
+function whyNotInConsortium(command: MemberCommand, isOwner: boolean): string | undefined {
+  if (command === "bond" || command === "unbond") return "a consortium admits by vote: see `sealstone consortium --help`";
+  if (command === "owner" || command === "accept") return "in a consortium, use `sealstone consortium change-owner`";
+  return command === "register" && !isOwner ? "to join a consortium, use `sealstone consortium join`" : undefined;
 }
 
 function refuseIf(reason: string | undefined): void {

@@ -124,13 +124,19 @@ export class MemberModel {
     return isBack;
   }
 
-  end({ before, after }: ModelValidators, { lastingExpulsions }: Changes): void {
+  end({ before, after }: ModelValidators, { lastingExpulsions, lastingVotes }: Changes): void {
     const indexOfRow = ({ id }: Row): Validator | undefined =>
       after.set.validators.find((validatorIndex) => memberBindingOf(validatorIndex).member === id);
     const moved = this.#rows.filter((row) => row.isSeated !== (indexOfRow(row) !== undefined));
-    const expelled = moved.filter((row) => row.isSeated && (this.#areQuorum(row.expelling) || (lastingExpulsions && !row.isAdmitted)));
-    for (const row of moved)
-      Object.assign(row, { isSeated: !row.isSeated, isAdmitted: !expelled.includes(row), admitting: [], expelling: [] });
+    for (const row of lastingVotes ? moved : [])
+      row.expelling = row.expelling.filter((vote) => this.#nowMs - vote.timeMs < this.#parameters.voiceMs);
+    const expelled = moved.filter(
+      (row) => ((row.isSeated || lastingVotes) && this.#areQuorum(row.expelling)) || (row.isSeated && lastingExpulsions && !row.isAdmitted),
+    );
+    for (const row of moved) {
+      Object.assign(row, { isSeated: !row.isSeated, isAdmitted: !expelled.includes(row), admitting: [] });
+      if (!lastingVotes || !row.isAdmitted) row.expelling = [];
+    }
     for (const row of this.#rows) {
       const validatorIndex = indexOfRow(row);
       if (validatorIndex === undefined) continue;

@@ -66,8 +66,10 @@ function startOwners(context: WorkloadContext & { readonly keyChangeOf: KeyChang
       if (outcome.type === "final") return next.onFinal?.(outcome.atUs);
       // OG2: a consortium takes no request of a member that it has removed.
       const isGoing = changes.some((change) => change.validator === validator && (change.type === "leave" || change.type === "expel"));
-      if (!(isGoing && outcome.type === "refused" && outcome.code === NOT_MEMBER.code))
-        ask(validator, operation, { ...next, atUs: outcome.atUs + AGAIN_US });
+      const isNoMember = outcome.type === "refused" && outcome.code === NOT_MEMBER.code;
+      // OG3: the invitation, which may come later, is for the nonce 0.
+      if (isNoMember && operation.type === "register") ownerOf(validator).nonce = 0;
+      if (!(isGoing && isNoMember)) ask(validator, operation, { ...next, atUs: outcome.atUs + AGAIN_US });
     }
     simulatedClient.send({ client, ...signRequest(context, ownerOf(validator), operation), onDone }, next.atUs);
   }

@@ -32,11 +32,17 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
   const slashing = new MemberSlashing(store, bonds, rules);
   const executor = new MemberExecutor(store, { bonds, slashing }, rules);
 
-  /** Marks the members of the new validator set as active. A member whose status changes loses the admission votes about it. */
-  function applySelection(seated: readonly AccountId[]): void {
+  /** Marks the members of the new validator set as active. A member whose status changes loses the votes for it. Those against it
+   *  stay until they have expelled it (E14). */
+  function applySelection(seated: readonly AccountId[], timeMs: number): void {
     const changed = store.all.flatMap((member): Member[] => {
       const isSeated = seated.includes(member.id);
       if (isSeated === member.isSeated) return [];
+      if (ledger.changes.lastingVotes) {
+        const against = member.expelling.filter((vote) => executor.counts(vote, timeMs));
+        const isExpelled = (member.isSeated && !member.isAdmitted) || executor.areQuorum(against);
+        return [{ ...member, isSeated, isAdmitted: !isExpelled, admitting: [], expelling: isExpelled ? [] : against }];
+      }
       const wasExpelled = ledger.changes.lastingExpulsions && !member.isAdmitted;
       const isAdmitted = isSeated || !(wasExpelled || executor.areQuorum(member.expelling));
       return [{ ...member, isSeated, isAdmitted, admitting: [], expelling: [] }];
@@ -71,7 +77,7 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
     },
     end({ epoch, timeMs }) {
       if (epoch === undefined) return;
-      if (epoch.seated !== undefined) applySelection(epoch.seated);
+      if (epoch.seated !== undefined) applySelection(epoch.seated, timeMs);
       clearMarks(store, epoch.seats);
       releaseBonds(epoch.seats, timeMs);
       store.validators = epoch.seats.after.set;

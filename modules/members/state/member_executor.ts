@@ -82,6 +82,11 @@ export class MemberExecutor {
     return isQuorum(counted.length, this.#members.all.filter(({ isSeated }) => isSeated).length);
   }
 
+  /** E14: whether the vote has not expired. */
+  counts(vote: AdmissionVote, timeMs: number): boolean {
+    return vote.timeMs + this.#rules.parameters.voiceMs > timeMs;
+  }
+
   #change(member: Member, change: Partial<Member>): number {
     this.#members.put({ ...member, ...change });
     return CODES.ok;
@@ -134,7 +139,7 @@ export class MemberExecutor {
     if (this.#rules.parameters.bondMin !== undefined) return MEMBER_CODES.otherAdmission;
     const side = isExpulsion ? "expelling" : "admitting";
     const vote: AdmissionVote = { member: own.id, timeMs: TimestampMs.of(timeMs) };
-    const others = about[side].filter((other) => other.member !== own.id && this.#counts(other, timeMs));
+    const others = about[side].filter((other) => other.member !== own.id && this.counts(other, timeMs));
     const isAdmitted = about.isAdmitted && !(isExpulsion && this.areQuorum([...others, vote]));
     return this.#change(about, { isAdmitted, [side]: [...others, vote].sort((left, right) => (left.member < right.member ? -1 : 1)) });
   }
@@ -157,7 +162,7 @@ export class MemberExecutor {
     if (this.#members.count < MEMBERS_MAX) return true;
     const isWanted = ({ isAdmitted, admitting, bond, unbonding }: Member): boolean =>
       this.#rules.parameters.bondMin === undefined
-        ? isAdmitted || admitting.some((vote) => this.#counts(vote, timeMs))
+        ? isAdmitted || admitting.some((vote) => this.counts(vote, timeMs))
         : bond + unbonding > 0n;
     const waiting = this.#members.all.filter((member) => !member.isSeated && !isWanted(member));
     waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));
@@ -165,10 +170,6 @@ export class MemberExecutor {
     const oldest = waiting.find(({ id }) => !this.#slashing.isInSet(id));
     if (oldest !== undefined) this.#members.remove(oldest.id);
     return oldest !== undefined;
-  }
-
-  #counts(vote: AdmissionVote, timeMs: number): boolean {
-    return vote.timeMs + this.#rules.parameters.voiceMs > timeMs;
   }
 
   #newMember(id: AccountId, keys: Omit<Validator, "weight" | "seat">, timeMs: number): Member {

@@ -172,9 +172,9 @@ t.test("SP5: authors share the gas too; a first transaction may exceed the share
   pools.bring(2, all(5, 6));
   const hashOf = (pooled) => (typeof pooled === "number" ? pools.batches.rows.hashOf(pooled) : pooled.hash);
   /** `eighths` is the gas of the transactions 1 to 7. */
-  function select(eighths, urgent = []) {
+  function select(eighths, urgent = [], height = 1) {
     const gasFractionOf = (pooled) => eighths[hashes(1, 2, 3, 4, 5, 6, 7).indexOf(hashOf(pooled))] / 8;
-    const block = { countMax: 100, bytesMax: 1_000, height: Height.of(1), isCarried: () => false, isWorthy: () => true };
+    const block = { countMax: 100, bytesMax: 1_000, height: Height.of(height), isCarried: () => false, isWorthy: () => true };
     return selectOpen(pools, { ...block, gasFractionOf, urgent }).map(hashOf);
   }
   t.same(select([1, 1, 1, 1, 1, 1]), hashes(1, 2, 3, 4, 5, 6));
@@ -182,4 +182,6 @@ t.test("SP5: authors share the gas too; a first transaction may exceed the share
   t.same(select([1, 4, 1, 1, 1, 1]), hashes(1, 5, 6, 2, 3, 4));
   t.same(select([1, 1, 1, 2, 5, 1]), hashes(1, 2, 3, 5, 4, 6));
   t.same(select([1, 1, 1, 1, 1, 1, 4], all(7)), hashes(7, 1, 2, 5, 6, 3, 4), "they share what priority transactions leave");
+  t.same(select([8, 8, 8, 8, 1, 1], [], 1), hashes(1, 5, 6, 2, 3, 4));
+  t.same(select([8, 8, 8, 8, 1, 1], [], 2), hashes(5, 6, 1, 2, 3, 4), "a flood of whole blocks goes last in every second block");
 });
