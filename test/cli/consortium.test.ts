@@ -7,6 +7,7 @@ import { appendFileSync, existsSync, openSync, readdirSync, readFileSync, writeF
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { runMemberCommand } from "../../modules/members/commands/request.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { createConsortium, readMemberAccount } from "../../scripts/entries/node.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
@@ -179,7 +180,7 @@ t.test("OG2: a vote removes a member as writer, as validator and from the networ
 });
 
 t.test("OG3: a new key takes a member over, and the old one controls nothing", async (t) => {
-  t.match(await run("validator", "owner", at("app.seed"), ...configOf("initech")), { code: 1, text: /change-owner/ });
+  await t.rejects(runMemberCommand(["owner", at("app.seed"), ...configOf("initech")]), /change-owner/);
   t.match(await run("consortium", "change-owner", at("app.seed"), ...configOf("initech")), { code: 1, text: /has been used/ });
   await succeed("consortium", "change-owner", at("owner.seed"), ...configOf("initech"));
   t.match(await run("consortium", "leave", ...configOf("initech")), { code: 1, text: /owns no member/ });
