@@ -14,7 +14,9 @@ const IMPLIED_PARAMETERS: Json = Object.fromEntries(
 export function withImpliedMoney(json: unknown): unknown {
   if (!isRecord(json) || json.assets !== undefined || !isRecord(json.parameters)) return json;
   const planned: unknown = Object(json.plan).modules;
-  if (!Array.isArray(planned) || !planned.some((entry) => Object(entry).id === consortium.id)) return json;
+  const isFounded = Array.isArray(planned) && planned.some((entry) => Object(entry).id === consortium.id);
+  const isSuccessor = json.origin !== undefined && json.parameters.feeAsset === undefined;
+  if (!isFounded && !isSuccessor) return json;
   return { assets: NO_MONEY.assets, balances: NO_MONEY.balances, ...json, parameters: { ...IMPLIED_PARAMETERS, ...json.parameters } };
 }
 

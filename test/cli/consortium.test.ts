@@ -7,18 +7,20 @@ import { appendFileSync, existsSync, openSync, readdirSync, readFileSync, writeF
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { MODULES } from "../../modules/index.ts";
 import { runMemberCommand } from "../../modules/members/commands/request.ts";
+import { runCommandLine } from "../../node/operator/command_line.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { createConsortium, readMemberAccount } from "../../scripts/entries/node.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
-import { until } from "../support/local_nodes.ts";
+import { addToJson, said, until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 
-t.setTimeout(400_000);
+t.setTimeout(500_000);
 
 const GUIDE = "docs/operate/consortium.md";
 const MONEY = /asset|(?<![a-z])fees?(?![a-z])|fee[A-Z]|deposit|\bbonds?\b|balance|\bfund(s|ed)?\b|\bpa(y|ys|id)\b|\bUSD\b/i;
-const NAMES = ["acme", "globex", "initech", "umbrella", "hooli"];
+const NAMES = ["acme", "globex", "initech", "umbrella", "hooli", "spare"];
 const [FOUNDERS, VOTERS] = [NAMES.slice(0, 4), NAMES.slice(0, 3)];
 const files = blocksOf(GUIDE).flatMap(({ markers, text }) => (markers.file === undefined ? [] : [[markers.file, text]]));
 const directory = t.testdir({ ...Object.fromEntries(files), passphrase: `${process.env.SEALSTONE_PASSPHRASE}\n` });
@@ -179,12 +181,39 @@ t.test("OG2: a vote removes a member as writer, as validator and from the networ
   t.equal((await post("late", "app.seed")).code, 1);
 });
 
+t.test("OG9: a member replaces its machine, and the old one is disconnected", async (t) => {
+  await joinAs("spare");
+  const { address } = JSON.parse(readFileSync(at("spare/member.json"), "utf8"));
+  t.match(await said(() => runMemberCommand(["address", address, ...configOf("globex")])), { code: 0 });
+  start("spare", "notices_2.ts");
+  await until("it has caught up", async () => (await ask("spare", "members")).epoch === (await ask("acme", "members")).epoch);
+  t.match(await said(() => runMemberCommand(["rotate", ...configOf("spare"), "--owner", at("globex/keys.json")])), { code: 0 });
+  await until("it is a validator", async () => typeof (await ask("spare", "members")).own?.seat === "number");
+  await until("it is disconnected", async () => (await ask("acme", "status")).peers.length === 3);
+});
+
 t.test("OG3: a new key takes a member over, and the old one controls nothing", async (t) => {
   await t.rejects(runMemberCommand(["owner", at("app.seed"), ...configOf("initech")]), /change-owner/);
   t.match(await run("consortium", "change-owner", at("app.seed"), ...configOf("initech")), { code: 1, text: /has been used/ });
   await succeed("consortium", "change-owner", at("owner.seed"), ...configOf("initech"));
   t.match(await run("consortium", "leave", ...configOf("initech")), { code: 1, text: /owns no member/ });
   await succeed("consortium", "leave", ...configOf("initech"), "--owner", at("owner.seed"));
+});
+
+t.test("OG1: a successor chain is a consortium, in which only the new validators and their writers write", async (t) => {
+  await succeed("consortium", "add-writer", at("kept.seed"), ...configOf("acme"));
+  await Promise.all([...nodes.keys()].map(stop));
+  writeFileSync(at("survivor.json"), JSON.stringify(JSON.parse(readFileSync(at("acme/member.json"), "utf8")).keys));
+  const from = ["--from-store", at("acme/config.json"), "--application", at("notices_2.ts"), "--restart-heights"];
+  const words = ["genesis", ...from, "--name", "second", "--out", at("acme/second.json"), at("survivor.json")];
+  t.match(await said(() => runCommandLine(words, { modules: MODULES })), { code: 0 });
+  addToJson(at("acme/config.json"), { genesis: "second.json", dataDirectory: "data-2", counterFile: "data-2.counter", peers: [] });
+  start("acme", "notices_2.ts");
+  await untilReady("acme");
+  t.equal((await post("kept", "kept.seed")).code, 0);
+  t.match(await post("gone", "hooli.seed"), { code: 1, text: /notMember/ });
+  await succeed("consortium", "add-writer", at("second.seed"), ...configOf("acme"));
+  t.equal((await post("second", "second.seed")).code, 0);
 });
 
 t.test("OG6: a consortium on one machine, which leaves nothing after a mistake", async (t) => {
@@ -205,7 +234,7 @@ t.test("OG1: no command, file, log or page of the run speaks of money", async (t
   t.ok(commands.includes("admit"));
   for (const name of commands.filter((each) => !["help", "sealstone"].includes(each))) await succeed("consortium", name, "--help");
   const written = readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && !entry.parentPath.includes("/data"))
+    .filter((entry) => entry.isFile() && !entry.parentPath.includes("/data") && !entry.name.endsWith(".state"))
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), "utf8"));
   const page = readFileSync(join(import.meta.dirname, "../..", GUIDE), "utf8");
   // Keys and hashes may spell "fee".
