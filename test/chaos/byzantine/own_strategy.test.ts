@@ -112,7 +112,8 @@ t.test("EF5: a failure shrinks to the views that matter", async (t) => {
   const explicit = realise(scenario, options);
   const shrunk = shrink({ ...explicit, faults: scenario.faults }, options).scenario;
   t.ok(run(shrunk).violation);
-  t.ok(explicit.byzantine.every(({ views }) => views.length > 4));
+  const viewsIn = ({ byzantine }) => byzantine.flatMap(({ views }) => views).length;
+  t.ok(viewsIn(shrunk) < viewsIn(explicit));
   t.same(
     shrunk.byzantine.map(({ views }) => views.length <= 2),
     [true, true],
