@@ -1,6 +1,7 @@
 /** The runs of `simulate`, by number: the seeds of a family, or each written scenario with each seed. Every thread derives a run from its
  *  number and from plain data (SIM12). */
 
+import { strategyFilesOf } from "../chaos/byzantine/strategy_files.ts";
 import { type LoadedChoice, seedWithChosen, withChosen } from "../chaos/modules/choice.ts";
 import { createTally } from "../chaos/modules/tally.ts";
 import { describeTraceEvent } from "../chaos/report/describe_event.ts";
@@ -14,10 +15,11 @@ import { seedWithFastFinality, withFastFinality } from "../chaos/scenario/finali
 import { seedWithLedgerDelay } from "../chaos/scenario/ledger_delay.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
 import { seedWithRevision } from "../chaos/scenario/revision.ts";
+import { strategyNameOf } from "../chaos/scenario/strategies.ts";
 import { seedWithVersions } from "../chaos/scenario/versions.ts";
 import { expandCombinedSeed } from "./combined/seeds.ts";
 import { SEED_MAX, type SimulateOptions } from "./options.ts";
-import { type RunOptions, ScenarioError } from "./run.ts";
+import { type RunOptions, type RunResult, ScenarioError } from "./run.ts";
 import { seedAt, seedCountOf } from "./seed_ranges.ts";
 import { expandAttackSeed } from "./speed/attacks.ts";
 import { runOrCrash, type SweepCase, type SweepRun } from "./sweep.ts";
@@ -55,16 +57,37 @@ export function caseAt(plan: LoadedPlan, index: number): SweepCase {
 
 export const runOptionsOf = (plan: LoadedPlan): LoadedPlan & RunOptions => ({ ...plan, awaitsSuspended: plan.written.length > 0 });
 
+/** The written scenarios that have passed `requireRepeatable` in this thread. */
+const repeated = new WeakSet<Scenario>();
+
 export function runCase(plan: LoadedPlan, index: number): CaseResult {
   const { scenario } = caseAt(plan, index);
+  const written = plan.written[Math.floor(index / casesPerSweep(plan))];
   const tally = createTally();
   try {
     const { violatingEvent, violations: _, ...result } = runOrCrash(scenario, { ...runOptionsOf(plan), tally });
+    if (written !== undefined && !repeated.has(written)) {
+      requireRepeatable(scenario, plan, result);
+      repeated.add(written);
+    }
     return { ...result, operations: tally.summary(), violatingEventText: violatingEvent && describeTraceEvent(violatingEvent) };
   } catch (error) {
     if (error instanceof ScenarioError) return { refusal: error.message };
     throw error;
   }
+}
+
+/** EF5: what a strategy keeps in a variable of its file outlasts the run. Later seeds would then test something else, and none would replay.
+ *  Throws ScenarioError. */
+function requireRepeatable(scenario: Scenario, plan: LoadedPlan, first: Pick<RunResult, "traceHash" | "violation">): void {
+  const names = strategyFilesOf([scenario]).map(strategyNameOf);
+  // A faulty application may be what does not repeat.
+  if (names.length === 0 || first.violation?.invariant === "application") return;
+  if (runOrCrash(scenario, runOptionsOf(plan)).traceHash === first.traceHash) return;
+  throw new ScenarioError(
+    `seed ${scenario.seed} ran differently the second time, so no failure would replay. If ${names.join(" or ")} keeps state in a variable ` +
+      "of its file, move that into defineStrategy({ memory: () => ({ … }) }), and use memory of the hook's context",
+  );
 }
 
 function scenarioOfSeed(plan: LoadedPlan, seed: number): Scenario {

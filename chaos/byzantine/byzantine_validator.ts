@@ -8,7 +8,7 @@ import type { ByzantineRole, MessageKind } from "../scenario/manifest.ts";
 import { isStrategyFile, strategyNameOf } from "../scenario/strategies.ts";
 import type { WireMessage } from "../trace/events.ts";
 import { createStream } from "../trace/streams.ts";
-import { countingEffects } from "./counting.ts";
+import { countingEffects, type LinkLimits } from "./counting.ts";
 import { STRATEGY_FACTORIES } from "./registry.ts";
 import type { ByzantineContext, ByzantineSealing, KeygenCheat, Outgoing, Strategy, UnsignedProposal } from "./strategy.ts";
 import { createFileStrategy, type FileParts } from "./strategy_files.ts";
@@ -43,6 +43,8 @@ export interface ByzantineParts {
   readonly colluders: ByzantineContext["colluders"];
   readonly aggregate: (signatures: readonly Uint8Array[]) => Uint8Array | undefined;
   readonly send: (to: ValidatorIndex, message: WireMessage, delayMs: number) => void;
+  /** Left out, the links carry whatever a strategy wants. */
+  readonly links?: LinkLimits;
   /** For the strategies of users' files, which the driver must have loaded. */
   readonly files: FileParts;
   readonly onAct: (strategy: string, view: number, what: string) => void;
@@ -61,7 +63,7 @@ export function createByzantineValidator(parts: ByzantineParts): ByzantineMachin
   let isFast = false;
   const roles = parts.roles.map((role): Role => {
     const plain = { strategy: strategyOf(role, parts), context: contextOf(parts, role, () => isFast) };
-    return { ...plain, strategy: countingEffects(plain, (count) => parts.onEffects?.(role, count)) };
+    return { ...plain, strategy: countingEffects(plain, (count) => parts.onEffects?.(role, count), parts.links) };
   });
 
   /** Passes items through one hook of every strategy that has it. */

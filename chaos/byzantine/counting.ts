@@ -3,14 +3,26 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { SealingBackend } from "../../types/sealing/sealing.ts";
-import type { ByzantineContext, KeygenCheat, Strategy } from "./strategy.ts";
+import type { WireMessage } from "../trace/events.ts";
+import type { ByzantineContext, KeygenCheat, Outgoing, Strategy } from "./strategy.ts";
 
 type Count = (effects: number) => void;
+
+/** What a driver's links make of a strategy's wishes. A wish that they ignore is no effect. */
+export interface LinkLimits {
+  /** What is really sent when a strategy wants `wanted` in place of `honest`. */
+  sentFor(wanted: readonly Outgoing[], honest: WireMessage): readonly Outgoing[];
+  /** Whether a strategy can send this message by itself. */
+  canSend(message: WireMessage): boolean;
+}
+
+const NO_LIMITS: LinkLimits = { sentFor: (wanted) => wanted, canSend: () => true };
 
 /** Returns the strategy with the same behaviour. From now on, each `send` of the context counts too. */
 export function countingEffects(
   { strategy, context }: { readonly strategy: Strategy; readonly context: ByzantineContext },
   onEffects: Count,
+  links = NO_LIMITS,
 ): Strategy {
   const { beforeVote, beforeProposal, onSend, onReceive, onPersist, onKeygen } = strategy;
   const countAlways: Count = (effects) => effects > 0 && onEffects(effects);
@@ -18,7 +30,7 @@ export function countingEffects(
   if (strategy.countsProposals === true) return { ...strategy, ...(proposals && { beforeProposal: proposals }) };
   const { send } = context;
   context.send = (to, message, delayMs) => {
-    onEffects(1);
+    if (links.canSend(message)) onEffects(1);
     send(to, message, delayMs);
   };
   return {
@@ -29,7 +41,7 @@ export function countingEffects(
       onSend: counted(onSend, (results, message) =>
         countAlways(
           departures(
-            results.map((each) => (each.delayMs === 0 ? each.message : undefined)),
+            links.sentFor(results, message).map((each) => (each.delayMs === 0 ? each.message : undefined)),
             message,
           ),
         ),

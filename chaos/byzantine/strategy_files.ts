@@ -13,8 +13,8 @@ import type { Strategy } from "./strategy.ts";
 
 /** The user's strategy is at fault, and not the cluster. */
 export class StrategyError extends CommandFailure {
-  constructor(file: StrategyFile, what: string) {
-    super("usage", `the strategy ${strategyNameOf(file)} ${what}`);
+  constructor(message: string) {
+    super("usage", message);
   }
 }
 
@@ -42,15 +42,21 @@ export async function loadStrategyFile(file: StrategyFile): Promise<void> {
 
 /** Throws CommandFailure "usage". */
 export async function loadStrategyFiles(scenarios: readonly Scenario[]): Promise<void> {
+  for (const file of strategyFilesOf(scenarios)) await loadStrategyFile(file);
+}
+
+export function strategyFilesOf(scenarios: readonly Scenario[]): readonly StrategyFile[] {
   const roles = scenarios.flatMap((scenario) => [scenario, ...(scenario.clusters ?? [])]).flatMap(({ byzantine }) => byzantine);
-  for (const file of new Set(roles.map(({ strategy }) => strategy).filter(isStrategyFile))) await loadStrategyFile(file);
+  return [...new Set(roles.map(({ strategy }) => strategy).filter(isStrategyFile))];
 }
 
 export function createFileStrategy(file: StrategyFile, { onError, observe = (_, act) => act() }: FileParts): Strategy {
   const definition = loaded.get(file);
   assert(definition !== undefined, "the driver has loaded the strategy's file");
   const observed = <First, Context>(name: string, hook: ((first: First, context: Context) => void) | undefined) =>
-    hook && ((first: First, context: Context) => observe(`${name} of the strategy ${strategyNameOf(file)}`, () => hook(first, context)));
+    hook &&
+    ((first: First, context: Context) =>
+      observe(`${name} of the strategy ${strategyNameOf(file)}`, () => refusePromise(hook(first, context))));
   const { memory, onSend, onReceive, onView } = definition;
   return createDefined(
     { memory, onSend: observed("onSend", onSend), onReceive: observed("onReceive", onReceive), onView: observed("onView", onView) },
@@ -58,8 +64,16 @@ export function createFileStrategy(file: StrategyFile, { onError, observe = (_, 
       sendsPerViewMax: SENDS_PER_VIEW_MAX,
       onThrow(error, hook) {
         const thrown = isError(error) ? describeThrown(error, file).replaceAll(/\?modified=[\d.]+/g, "") : messageOf(error);
-        onError(new StrategyError(file, `threw in ${hook}: ${thrown}`));
+        onError(new StrategyError(`the strategy ${strategyNameOf(file)} threw in ${hook}: ${thrown}`));
       },
     },
   );
+}
+
+/** A plain function may still return the result of an async one, whose actions would come too late. */
+function refusePromise(result: unknown): void {
+  if (!(result instanceof Promise)) return;
+  // The error below is its cause, and is reported in its place.
+  result.catch(() => undefined);
+  throw new TypeError("it returned a promise, but hooks are synchronous; delay and send take a time");
 }

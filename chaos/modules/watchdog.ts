@@ -35,6 +35,9 @@ export interface WatchdogLimits {
   readonly deadlinesMs: readonly [number, number, number];
 }
 
+/** Makes the error for a call that never returns. */
+type HangOf = (detail: string) => Error;
+
 const SLICE_MS = 200;
 const CALL = new Script("act()");
 /** The application may not read `performance.now`, which is wrapped to report that (DM4). */
@@ -46,13 +49,13 @@ class Watchdog {
   #context: Context | undefined;
   #attempt = 1;
   #isInSlice = false;
-  #running: { readonly call: ObservedCall; readonly sinceMs: number } | undefined;
+  #running: { readonly call: ObservedCall; readonly sinceMs: number; readonly hangOf: HangOf } | undefined;
 
-  /** For `loadApplication`. */
-  observer(): CallObserver {
+  /** For `loadApplication`, and with `hangOf` for other code of users. */
+  observer(hangOf: HangOf = (detail) => new Hang(detail)): CallObserver {
     this.#context ??= createContext({});
     return (call, run) => {
-      this.#running = { call, sinceMs: nowMs() };
+      this.#running = { call, sinceMs: nowMs(), hangOf };
       try {
         return run();
       } finally {
@@ -83,7 +86,7 @@ class Watchdog {
 
   /** Repeats `slice` until it returns true. It must return soon after `isTimeUp` holds. Throws Hang or Stall. */
   watchSlices(slice: (isTimeUp: () => boolean) => boolean): void {
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const untilMs = nowMs() + SLICE_MS;
       isDone = this.watch(() => slice(this.#context === undefined ? () => false : () => nowMs() > untilMs));
     }
@@ -119,11 +122,11 @@ class Watchdog {
     }
   }
 
-  #blame(start: Readonly<Record<"atMs" | "usedMs", number>>, deadlineMs: number): Hang | Stall {
+  #blame(start: Readonly<Record<"atMs" | "usedMs", number>>, deadlineMs: number): Error {
     if (this.#running === undefined) return new Stall(deadlineMs, undefined);
     const beforeMs = this.#running.sinceMs - start.atMs;
     const detail = describeHang(this.#running.call);
-    if (processorMs() - start.usedMs - beforeMs >= this.limits.processorMs) return new Hang(detail);
+    if (processorMs() - start.usedMs - beforeMs >= this.limits.processorMs) return this.#running.hangOf(detail);
     return new Stall(deadlineMs, beforeMs < deadlineMs / 2 ? detail : undefined);
   }
 }

@@ -3,7 +3,7 @@
 
 import { type ByzantineMachine, createByzantineValidator } from "../../chaos/byzantine/byzantine_validator.ts";
 import type { ByzantineContext } from "../../chaos/byzantine/strategy.ts";
-import type { FileParts } from "../../chaos/byzantine/strategy_files.ts";
+import { type FileParts, StrategyError } from "../../chaos/byzantine/strategy_files.ts";
 import { type HostReadListener, withHostReads } from "../../chaos/modules/host_reads.ts";
 import { WATCHDOG } from "../../chaos/modules/watchdog.ts";
 import { nodeCountOf } from "../../chaos/scenario/check.ts";
@@ -123,7 +123,8 @@ export function createByzantineNodes(parts: {
 
 function filePartsOf({ scheduler, fixture }: Host): FileParts {
   // Asking for the observer switches the watchdog on, which costs time.
-  const observe = fixture.scenario.byzantine.some(({ strategy }) => isStrategyFile(strategy)) ? WATCHDOG.observer() : undefined;
+  const hasFile = fixture.scenario.byzantine.some(({ strategy }) => isStrategyFile(strategy));
+  const observe = hasFile ? WATCHDOG.observer((detail) => new StrategyError(detail)) : undefined;
   return {
     // A throw from within the hook would only halt the Byzantine validator, and the run would pass.
     onError: (error) =>

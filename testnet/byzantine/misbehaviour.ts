@@ -17,7 +17,7 @@ import type { OpenNetwork } from "../faults/faulty_network.ts";
 import type { CountingFeed, FaultInForce, RoleFault } from "../faults/in_force.ts";
 import { createHookState, type HookState } from "./hook_state.ts";
 import { withMachineHooks } from "./machine_hooks.ts";
-import { withNetworkHooks } from "./network_hooks.ts";
+import { REAL_LINKS, withNetworkHooks } from "./network_hooks.ts";
 import { type OwnKeys, ownKeysOf } from "./own_keys.ts";
 import { createSharedMemory, type SharedEntry } from "./shared_memory.ts";
 import { byLinks, createStandpoint, type Standpoint } from "./standpoint.ts";
@@ -111,6 +111,7 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
     status: () => machine.replica.status,
     sealing: sealingOf(machine, standpoint),
     colluders: [],
+    links: REAL_LINKS,
     files: { onError: exitWith },
     aggregate: machine.identity.bls.aggregate,
     send(to, message, delayMs) {

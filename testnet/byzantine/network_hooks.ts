@@ -3,6 +3,7 @@
  *  Strategies know only validators, so messages from full nodes and builders, and gossip to them, pass unchanged. Unsolicited responses
  *  cannot be sent, since between real nodes each response belongs to a request. */
 
+import type { LinkLimits } from "../../chaos/byzantine/counting.ts";
 import type { Outgoing } from "../../chaos/byzantine/strategy.ts";
 import { kindOf } from "../../chaos/network/wire.ts";
 import type { WireMessage } from "../../chaos/trace/events.ts";
@@ -23,6 +24,17 @@ export interface NetworkHookParts {
   /** Reports an action of a strategy that could not be performed. */
   readonly onFailure: (detail: string) => void;
 }
+
+/** EF3: a status, a request and a response each have one place on a real connection, and only a response can wait there. */
+export const REAL_LINKS: LinkLimits = {
+  sentFor(wanted, honest) {
+    const [first] = wanted;
+    if (honest.type === "status") return [{ message: first?.message.type === "status" ? first.message : honest, delayMs: 0 }];
+    if (honest.type !== "request" && honest.type !== "response") return wanted;
+    return first === undefined ? [] : [honest.type === "request" ? { ...first, delayMs: 0 } : first];
+  },
+  canSend: ({ type }) => type !== "response",
+};
 
 /** Wraps `open` with the strategies' hooks. */
 export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): OpenNetwork {

@@ -33,6 +33,14 @@ export function strategiesChoiceOf({ strategy: given }: { readonly strategy?: re
   return { strategyFiles };
 }
 
+/** Throws CommandFailure "usage". A mistake in a file is reported here, since it would end the validator that loads it. */
+export async function requireLoadable(files: readonly StrategyFile[]): Promise<void> {
+  for (const file of files) await (await import("../../chaos/byzantine/strategy_files.ts")).loadStrategyFile(file);
+}
+
+export const strategyFilesIn = ({ actions }: FaultCommand): readonly StrategyFile[] =>
+  actions.flatMap((action) => (action.type === "byzantine" && isStrategyFile(action.strategy) ? action.strategy : []));
+
 /** Replaces each strategy file of the command by the testnet's own file of that name. Throws CommandFailure "usage" if there is none. */
 export function withKnownStrategies(command: FaultCommand, known: readonly StrategyFile[] = []): FaultCommand {
   const actions = command.actions.map((action) => {

@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import process from "node:process";
 import { STRATEGIES } from "../../chaos/scenario/manifest.ts";
 import { typedName } from "../byzantine/names.ts";
+import { requireLoadable } from "../byzantine/strategy_option.ts";
 import { type Dashboard, type DashboardOptions, openDashboard } from "../dashboard/server.ts";
 import type { TestnetAccess } from "./banner.ts";
 import { consoleCommandOf } from "./console.ts";
@@ -41,8 +42,7 @@ export async function keepTestnet(options: KeeperOptions): Promise<KeptTestnet> 
   const directory = testnetDirectoryOf(options.name, options.group?.index);
   const undo: (() => unknown)[] = [];
   try {
-    // A mistake in such a file is reported now, and not when a validator first needs it.
-    for (const file of options.strategyFiles ?? []) await (await import("../../chaos/byzantine/strategy_files.ts")).loadStrategyFile(file);
+    if (options.strategyFiles !== undefined) await requireLoadable(options.strategyFiles);
     return await keep(options, directory, undo);
   } catch (error) {
     for (const step of undo) await step();

@@ -10,7 +10,7 @@ import { type RuntimeChoice, runtimeOf } from "../../command/runtimes.ts";
 import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { assert } from "../../types/assert.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
-import { type StrategiesChoice, withKnownStrategies } from "../byzantine/strategy_option.ts";
+import { requireLoadable, type StrategiesChoice, strategyFilesIn, withKnownStrategies } from "../byzantine/strategy_option.ts";
 import { DAMAGE_WORDS, damageStore } from "../disk/damage.ts";
 import { type FaultInForce, ofLinks } from "../faults/in_force.ts";
 import type { ActiveFault } from "../faults/port.ts";
@@ -228,6 +228,8 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     const checked = checkCommand(value, count + builders);
     // A command means the node that is active now, not at the last poll.
     if (checked.type === "named" || checked.type === "process") await signers?.look(cluster);
+    const edited = checked.type === "fault" ? strategyFilesIn(withKnownStrategies(checked, options.strategyFiles)) : [];
+    if (edited.length > 0) await requireLoadable(edited);
     const command = resolveCommand(checked, { signers, validators: count, states });
     return injections.track(command, injection, () => performResolved(command));
   }

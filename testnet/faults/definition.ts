@@ -9,7 +9,7 @@ export interface CustomFaultContext {
   readonly countEffect: (count?: number) => void;
   /** Follows from the scenario's seed. */
   readonly random: Stream;
-  /** Aborts when this call has taken a minute. */
+  /** Aborts if this call has not returned after a minute. */
   readonly signal: AbortSignal;
 }
 

@@ -54,11 +54,16 @@ export function createCustomFaultRunner(faults: CustomFaults, seed: number): Cus
 }
 
 async function call(what: string, act: (signal: CustomFaultContext["signal"]) => unknown): Promise<unknown> {
-  const signal = AbortSignal.timeout(CALL_MS_MAX);
+  // The signal must not abort once the call has returned, or it would end what `begin` has started with it.
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), CALL_MS_MAX);
+  const { signal } = timeout;
   try {
     return await untilAborted((async () => act(signal))(), signal);
   } catch (cause) {
     const how = signal.aborted ? `did not return within ${CALL_MS_MAX / 1_000} s` : `threw: ${escapeControls(messageOf(cause))}`;
     throw new Error(`${what} ${how}`, { cause });
+  } finally {
+    clearTimeout(timer);
   }
 }

@@ -33,6 +33,7 @@ import { checkUntested } from "./clients.ts";
 import { awaitsStrategy } from "./counts.ts";
 import { type CustomFaultRunner, createCustomFaultRunner } from "./custom_faults.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
+import { findHungStrategies } from "./hung_strategies.ts";
 import { createInjector } from "./injector.ts";
 import type { ProcessPlan } from "./plan.ts";
 import type { Stage } from "./process_scenarios/scenario.ts";
@@ -142,7 +143,9 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const misread = result.findings.some(({ detail }) => detail === clients.violation) ? [] : findMisread(clients);
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     const allChecks = [...checks, ...served, ...probed, ...result.checks, ...checkUntested(clients), ...(recorded?.checks ?? [])];
-    const allFindings = gravestFirst([...findings, ...result.findings, ...misread]);
+    // CF41: a fault that lasts forever ends only now.
+    const unended = (await untilAborted(custom.close(), ended)).map(crashOf);
+    const allFindings = gravestFirst([...findings, ...result.findings, ...misread, ...unended]);
     return { ...result, checks: allChecks, history: recorded, speed: clients.readSpeed(), findings: allFindings };
   } catch (error) {
     // The checks beside the faults run until this signal ends them.
@@ -253,8 +256,9 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const ofAcross = (await across) ?? [];
     const ofClients = (await clients.recorded?.end()) ?? [];
     const watched = await watcher.end();
+    const hung = await findHungStrategies(plan.scenario, waits);
     const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
-    const crashes = [...last.ended, ...injector.failures].map(crashOf);
+    const crashes = [...last.ended, ...hung, ...injector.failures].map(crashOf);
     const figures = {
       checkedUntilUs,
       unjudged,

@@ -1,18 +1,24 @@
 /** Strategies of users' files in the simulator. */
 
 import t from "tap";
+import { countingEffects } from "../../../chaos/byzantine/counting.ts";
 import { defineStrategy } from "../../../chaos/byzantine/definition.ts";
 import { loadStrategyFile, loadStrategyFiles } from "../../../chaos/byzantine/strategy_files.ts";
+import { WATCHDOG } from "../../../chaos/modules/watchdog.ts";
 import { readScenario } from "../../../chaos/scenario/read.ts";
 import { writeScenario } from "../../../chaos/scenario/write.ts";
+import { simulate } from "../../../scripts/entries/testnet.ts";
 import { realise } from "../../../simulator/realise.ts";
 import { shrink } from "../../../simulator/shrink.ts";
+import { REAL_LINKS } from "../../../testnet/byzantine/network_hooks.ts";
 import { createFolder } from "../../applications/folder.ts";
 import { offendersOf, strategyText, writeGuide } from "../../support/attack_guide.ts";
 import { findScenario, missedFaults, modules, runScenario } from "../../support/simulator.ts";
+import { useOwnRegistry } from "../../testnet/own_registry.ts";
 import { runShortly } from "./strategies_support.ts";
 
 t.setTimeout(300_000);
+useOwnRegistry(t);
 
 const folder = createFolder(t);
 let count = 0;
@@ -124,6 +130,7 @@ t.test("EF5: a mistake ends the run with the error, and never passes as an hones
   for (const [hooks, message] of [
     ['onView(view) { if (view === 3) throw new Error("oops"); }', /the strategy own\d+\.mjs threw in onView: Error: oops\n.*own\d+\.mjs:2/],
     ["onSend(message, { to, send }) { send(to, { ...message }); }", /a copy has no signature/],
+    ['onSend: () => Promise.reject(new Error("late"))', /it returned a promise/],
     ["onSend(message) { message.view = 1; }", /read.only/],
     ["onSend(message, { send }) { send(9, message); }", /recipient must be a whole number from 0 to 3, not 9/],
     ["onSend(_, { delay }) { delay(-5); }", /a delay in ms must be/],
@@ -136,6 +143,46 @@ t.test("EF5: a mistake ends the run with the error, and never passes as an hones
     const scenario = await scenarioWith(hooks);
     t.throws(() => runScenario(scenario), { name: "ScenarioError", message }, hooks);
   }
+});
+
+t.test("EF5: state outside memory is refused, and the same state in memory acts in each seed", async (t) => {
+  const run = (text) => {
+    const byzantine = [{ validator: 3, strategy: folder.write(`own${++count}.mjs`, text) }];
+    return simulate({ scenario: { version: 1, byzantine, phases: { faultsMs: "500ms" } }, seeds: 2, cores: 1 });
+  };
+  const hook = 'if (kind === "vote" && memory.votes++ < 5) drop();';
+  const outside = `const memory = { votes: 0 };\n${strategyText(`onSend({ kind }, { drop }) { ${hook} }`)}`;
+  await t.rejects(run(outside), { code: "usage", message: /seed 1 ran differently the second time.*own\d+\.mjs keeps state/ });
+  const { verdict } = await run(strategyText(`memory: () => ({ votes: 0 }), onSend({ kind }, { memory, drop }) { ${hook} }`));
+  t.match(verdict, { outcome: "held", faults: [{ count: 10 }] });
+});
+
+t.test("EF5: a hook that never returns is the strategy's mistake, and no violation of the cluster", async (t) => {
+  const { limits } = WATCHDOG;
+  t.teardown(() => Object.assign(WATCHDOG, { limits }));
+  WATCHDOG.limits = { processorMs: 150, deadlinesMs: [4_000, 4_000, 4_000] };
+  const scenario = await scenarioWith("onView() { for (;;); }");
+  t.throws(() => runScenario(scenario), { name: "ScenarioError", message: /onView of the strategy own\d+\.mjs did not return/ });
+});
+
+t.test("EF3: what real links cannot carry out is no effect", async (t) => {
+  const wishes = {
+    drop: () => [],
+    delay: (message) => [{ message, delayMs: 5 }],
+    repeat: (message) => [0, 0].map((delayMs) => ({ message, delayMs })),
+    send(message, _, context) {
+      context.send(1, message, 0);
+      return [{ message, delayMs: 0 }];
+    },
+  };
+  const effective = (type) =>
+    Object.keys(wishes).filter((wish) => {
+      let effects = 0;
+      const plain = { strategy: { onSend: wishes[wish] }, context: { send() {} } };
+      countingEffects(plain, (more) => (effects += more), REAL_LINKS).onSend({ type }, {}, plain.context);
+      return effects > 0;
+    });
+  t.same(["vote", "status", "request", "response"].map(effective), [Object.keys(wishes), ["send"], ["drop", "send"], ["drop", "delay"]]);
 });
 
 t.test("a file that is no strategy is refused when it is loaded", async (t) => {

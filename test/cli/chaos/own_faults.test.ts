@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { defineFault, runScenario } from "../../../scripts/entries/testnet.ts";
+import { createCustomFaultRunner } from "../../../testnet/scenarios/custom_faults.ts";
 import { createFolder } from "../../applications/folder.ts";
 import { offendersOf, strategyText, writeGuide } from "../../support/attack_guide.ts";
 import { useOwnRegistry } from "../../testnet/own_registry.ts";
@@ -60,6 +61,28 @@ t.test("CF41: a throw fails the run, and an early end still ends the fault", asy
   t.same(calls, ["begin broken", "begin cut", "end cut of 2"]);
 });
 
+t.test("CF41: a throw in the end of a fault that lasts forever fails the run", async (t) => {
+  const stuck = defineFault({ begin: ({ countEffect }) => countEffect(), end: () => Promise.reject(new Error("still down")) });
+  await t.rejects(runScenario({ scenario: scenarioOf({ name: "stuck", for: "forever" }), faults: { stuck } }), {
+    message: /FAILED.*end of the fault stuck threw: still down/s,
+  });
+});
+
+t.test("CF41: after a minute, only the signal of a call that has not returned aborts", async (t) => {
+  const timers = new Map();
+  t.intercept(globalThis, "setTimeout", { value: (act) => timers.set(act, act).get(act) });
+  t.intercept(globalThis, "clearTimeout", { value: (act) => timers.delete(act) });
+  const signals = {};
+  const faultOf = (name, result) => ({ begin: ({ signal }) => Object.assign(signals, { [name]: signal }) && result, end() {} });
+  const runner = createCustomFaultRunner({ quick: faultOf("quick"), slow: faultOf("slow", new Promise(() => undefined)) }, 1);
+  const begin = (name) => runner.perform({ edge: "begin", name, slot: name }, () => undefined);
+  await begin("quick");
+  const slow = begin("slow");
+  for (const act of timers.keys()) act();
+  await t.rejects(slow, /begin of the fault slow did not return within 60 s/);
+  t.same([signals.quick.aborted, signals.slow.aborted], [false, true]);
+});
+
 t.test("CF41: a fault without code, or without a time, is refused before the start", async (t) => {
   const mine = recording([], "mine");
   for (const [options, message] of [
@@ -80,4 +103,12 @@ t.test("EF5: a strategy that throws on a real validator fails the run with its e
   const strategy = createFolder(t).write("broken.mjs", strategyText('onView(view) { if (view > 8) throw new Error("oops"); }'));
   const scenario = { ...scenarioOf(), validators: 4, byzantine: [{ validator: 3, strategy, optional: true }] };
   await t.rejects(runScenario({ scenario }), { message: /FAILED.*the strategy broken\.mjs threw in onView: Error: oops/s });
+});
+
+t.test("EF5: a strategy that hangs after its first effects fails the run", async (t) => {
+  const hooks = 'onSend({ kind, view }, { drop }) { if (kind === "vote") drop(); while (view > 4); }';
+  const byzantine = [{ validator: 3, strategy: createFolder(t).write("hung.mjs", strategyText(hooks)) }];
+  await t.rejects(runScenario({ scenario: { ...scenarioOf(), validators: 4, byzantine } }), {
+    message: /FAILED.*validator 3 has not responded.*the strategy hung\.mjs/s,
+  });
 });

@@ -40,6 +40,8 @@ t.test("TN54: the dashboard runs the testnet's own file, and no command loads an
 
   t.same(await type(`byzantine 3 ${namesake}`), { done: "byzantine 3 own.mjs: in force" });
   await untilLogged(": first");
+  own.write("own.mjs", "export const strategy = (;");
+  t.match(await type("byzantine 3 own.mjs"), { error: { code: "usage", message: /own\.mjs: it does not load/ } });
   own.write("own.mjs", noting("second"));
   await net.command("byzantine 3 own.mjs");
   await untilLogged(": second");
