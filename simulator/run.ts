@@ -227,11 +227,12 @@ class Run {
   }
 
   #runPhases(): void {
-    for (const cluster of this.#clusters) cluster.begin();
+    // A validator that starts enters a view at once, and so calls a user's strategy.
+    for (const cluster of this.#clusters) WATCHDOG.watch(() => cluster.begin());
     this.#runUntil(this.#scenario.phases.faultsMs * 1_000, () => this.#isOver);
-    if (!this.#isOver) this.#reach(this.#clusters.flatMap((cluster) => cluster.healCore() ?? []));
+    if (!this.#isOver) this.#reach(this.#clusters.flatMap((cluster) => WATCHDOG.watch(() => cluster.healCore()) ?? []));
     if (this.#isOver || this.#scenario.expect === "break") return;
-    const settled = this.#clusters.map((cluster) => cluster.healAll());
+    const settled = this.#clusters.map((cluster) => WATCHDOG.watch(() => cluster.healAll()));
     this.#reach(settled);
     if (!this.#isOver) this.#reach(this.#clusters.map((cluster, index) => cluster.awaitParticipation(settled[index] as Goal)));
   }

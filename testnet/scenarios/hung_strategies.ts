@@ -19,7 +19,7 @@ export async function findHungStrategies({ byzantine }: Pick<Scenario, "byzantin
   const untilMs = performance.now() + SILENT_MS_MAX;
   while (silent.length > 0 && performance.now() < untilMs) {
     const { validators } = await look();
-    silent = silent.filter(({ validator }) => validators[validator]?.state === "up" && validators[validator].finalHeight === null);
+    silent = silent.filter(({ validator }) => validators[validator]?.state === "byzantine" && validators[validator].finalHeight === null);
     await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
   }
   return silent.map(

@@ -106,7 +106,7 @@ t.test("EF5: a strategy that throws on a real validator fails the run with its e
 });
 
 t.test("EF5: a strategy that hangs after its first effects fails the run", async (t) => {
-  const hooks = 'onSend({ kind, view }, { drop }) { if (kind === "vote") drop(); while (view > 4); }';
+  const hooks = 'onSend({ kind, view }, { drop }) { if (kind === "vote") drop(); while (view > 2); }';
   const byzantine = [{ validator: 3, strategy: createFolder(t).write("hung.mjs", strategyText(hooks)) }];
   await t.rejects(runScenario({ scenario: { ...scenarioOf(), validators: 4, byzantine } }), {
     message: /FAILED.*validator 3 has not responded.*the strategy hung\.mjs/s,
