@@ -24,6 +24,7 @@ export async function findHungStrategies({ byzantine }: Pick<Scenario, "byzantin
   }
   return silent.map(
     ({ validator, strategy }) =>
-      `validator ${validator} has not responded for ${SILENT_MS_MAX / 1_000} s; look for a loop that never ends in the strategy ${strategyNameOf(strategy)}`,
+      `validator ${validator} has not responded for ${SILENT_MS_MAX / 1_000} s; ` +
+      `look for a loop that never ends in the strategy ${strategyNameOf(strategy)}`,
   );
 }
