@@ -161,7 +161,7 @@ function useSteps(network: NetworkSummary, { directory }: Given): readonly strin
   if (network.venue !== undefined)
     return [
       check,
-      `Give each key in ${join(directory, "accounts")} to its owner.${offline}\n   "Launch a venue" in the manual has what to check before customers come:\n   ${manualPath("venue/launch.md")}.`,
+      `Give each key in ${join(directory, "accounts")} to its owner.${offline}\n   "Launch a venue" in the manual has what to check before customers come:\n   ${manualPath("exchange/docs/venue/launch.md")}.`,
     ];
   const seedFile = account === null ? "FILE" : isLocal(network) ? quoted(join(directory, account.seedFile)) : account.seedFile;
   const pay = `pay 5 --to ACCOUNT --open${sealing ? " --sealed" : ""} --seed-file ${seedFile} ${node}`;

@@ -70,7 +70,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], l
   }
   program.commandsGroup(HELP_GROUPS.application).helpCommand("help [command]", "show the help of a command");
   addWhatAllHave(program, Object.assign({}, EXAMPLES, ...[...loaded.values()].map(examplesOf)));
-  program.addHelpText("after", `\nThe manual: ${manualPath("index.md")}.`);
+  program.addHelpText("after", `\nThe manual: ${manualPath("docs/index.md")}.`);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
   program.commands.at(-1)?.description("print a completion script for bash, zsh, fish or powershell");

@@ -7,3 +7,8 @@ export const mirroredPath = (path: string): string => path.replace(/^exchange\//
 
 /** The folders that hold modules. */
 export const MODULE_FOLDERS = ["modules", "exchange/modules"] as const;
+
+/** The folders of the cluster's manual and of the exchange's. */
+export const MANUAL_FOLDERS = ["docs", "exchange/docs"] as const;
+
+export const isInManual = (path: string): boolean => mirroredPath(path).startsWith("docs/");

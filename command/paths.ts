@@ -14,5 +14,5 @@ export const PROJECT_ROOT = fileURLToPath(new URL("..", import.meta.url));
 /** A cache that only speeds up starts. It lives in node_modules and is removed with it; Deno has its own cache. */
 export const CACHE = join(PROJECT_ROOT, "node_modules", ".cache", "sealstone");
 
-/** Where a page of the manual is, for help texts, which are the same in every installation. */
-export const manualPath = (page: string): string => `node_modules/sealstone/docs/${page}, or docs/${page} in a checkout`;
+/** Where a page of a manual is, for help texts, which are the same in every installation. `path` is relative to the project. */
+export const manualPath = (path: string): string => `node_modules/sealstone/${path}, or ${path} in a checkout`;

@@ -28,7 +28,7 @@ const USAGE = helpOf(OPTIONS, {
   about: `Commands:
   serve          serve the manual with search; the default. The first start installs VitePress
   build          build it as a static site, and check its links and its search
-  generate       rewrite docs/reference/ from the code
+  generate       rewrite both manuals' references from the code
   check          find stale references, code blocks that nothing runs, unknown flags, and pages missing from the sidebar
   run [PAGE ...] run the code blocks of these pages, or of all`,
   examples: ["npm run docs", "npm run docs -- run docs/quick-start.md --verbose"],

@@ -6,7 +6,7 @@ const { sidebar, version } = JSON.parse(readFileSync(new URL("manual.json", impo
 
 export default {
   title: "Sealstone",
-  description: "A BFT consensus cluster for trading venues",
+  description: "A Byzantine fault-tolerant consensus cluster",
   head: [["link", { rel: "icon", href: "/icon.svg" }]],
   // The site is read on loopback, and the long gate builds it.
   vite: { build: { minify: false, reportCompressedSize: false } },
@@ -37,6 +37,7 @@ export default {
     nav: [
       { text: "Quick start", link: "/quick-start" },
       { text: "Reference", link: "/reference/commands" },
+      { text: "Exchange", link: "/exchange/" },
       { text: version, link: "/source/CHANGELOG" },
     ],
     outline: [2, 3],
@@ -46,7 +47,7 @@ export default {
         detailedView: true,
         miniSearch: {
           // VitePress sends this function to the browser as text, so it can use nothing from outside.
-          searchOptions: { combineWith: "AND", boostDocument: (id) => (/^\/(source|reference)\//.test(id) ? 0.4 : 1) },
+          searchOptions: { combineWith: "AND", boostDocument: (id) => (/^\/(source|(exchange\/)?reference)\//.test(id) ? 0.4 : 1) },
         },
       },
     },

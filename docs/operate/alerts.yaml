@@ -18,7 +18,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} serves no metrics: it is down, cannot be reached, or its disk is full."
-          action: Ask it for /v1/status. With 503 diskFull, see "A full disk" in docs/operate/node.md; without an answer, read its log.
+          action: Ask it for /v1/status. With 503 diskFull, see "A full disk" in docs/reference/node.md; without an answer, read its log.
       - alert: NoNodeAnswers
         expr: absent(sealstone_final_height)
         for: 1m
@@ -72,13 +72,13 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} got another verdict on a signature from a table than from libsodium, and has turned its tables off."
-          action: Read its log and "Tables for busy keys" in docs/operate/node.md before you restart it.
+          action: Read its log and "Tables for busy keys" in docs/reference/node.md before you restart it.
       - alert: ForgeryFound
         expr: sealstone_shared_forgery_found == 1
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} has found a forged signature in a validator's batch, and may have accepted others."
-          action: Follow "After a forgery" in docs/operate/shared-checks.md.
+          action: Follow "After a forgery" in docs/concepts/shared-checks.md.
       - alert: OwnNodeUnreachable
         expr: sealstone_own_nodes - sealstone_own_nodes_connected > 0
         for: 5m

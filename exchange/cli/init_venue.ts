@@ -17,7 +17,7 @@ export async function venueProject(name: string): Promise<Project> {
   npx sealstone network keys keys --operator N --host HOST --out N.json
 If you run all validators yourself:
   npx sealstone network init net --venue venue.yaml
-The guide is ${manualPath("venue/launch.md")}.`,
+The guide is ${manualPath("exchange/docs/venue/launch.md")}.`,
     readme: `# A venue on Sealstone
 
 \`venue.yaml\` describes the whole venue. It needs Node 26 or later.
@@ -30,7 +30,7 @@ The guide is ${manualPath("venue/launch.md")}.`,
 | \`npx sealstone upgrade plan --venue venue.yaml\` | compares the file with the running chain |
 
 \`net/\` and \`keys/\` hold secret keys, so never commit them. The guide is
-\`node_modules/sealstone/docs/venue/launch.md\`.
+\`node_modules/sealstone/exchange/docs/venue/launch.md\`.
 `,
   };
 }

@@ -10,7 +10,7 @@ export function addSite(program: Command): void {
     .command("site")
     .description(
       "Write the static site on which customers log in with a wallet or a passkey, deposit and trade. It takes the chain's terms from " +
-        `--node, so name a node that you run. Run it again each day. See ${manualPath("venue/site.md")}.`,
+        `--node, so name a node that you run. Run it again each day. See ${manualPath("exchange/docs/venue/site.md")}.`,
     )
     .argument("<directory>", "a new or empty one, or one that this command has written")
     .option("--venue <file>", "take the options below from the section `site` of this venue file")

@@ -15,7 +15,7 @@ export async function exampleVenue(name: string, entries: readonly VenueModuleEn
 #
 # A trading venue. Try it:  npx sealstone testnet up --venue venue.yaml
 # Make its real network:    npx sealstone network init net --venue venue.yaml
-# With separate operators:  see node_modules/sealstone/docs/venue/launch.md
+# With separate operators:  see node_modules/sealstone/exchange/docs/venue/launch.md
 # Change it when it runs:   npx sealstone upgrade plan --venue venue.yaml
 #
 # Whatever you leave out has a default. An editor that reads the schema lists all keys.

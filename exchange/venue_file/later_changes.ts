@@ -29,8 +29,8 @@ const DEPLOYMENT = "Start, stop or move the programs. The chain does not know th
 const QUOTING = "spread skew layers size positionMax stressMove";
 
 export const LATER_CHANGES: readonly LaterChange[] = [
-  atOnce("", "validators", "Their operators [register or leave](../operate/validators.md), from the next epoch on. It needs `members`."),
-  atOnce("", "hosts", "The operator [moves its node](../operate/validators.md#replace-a-machine-or-rotate-a-key)."),
+  atOnce("", "validators", "Their operators [register or leave](../../../docs/operate/validators.md), from the next epoch on. It needs `members`."),
+  atOnce("", "hosts", "The operator [moves its node](../../../docs/operate/validators.md#replace-a-machine-or-rotate-a-key)."),
   atOnce("site", "nodes name colour darkColour", "Write and publish [the site](../venue/site.md) again."),
   atOnce("accounts.*", "testnetBalances", "Only a new testnet reads them."),
   atOnce("spot.markets.*", "mockPrice", MOCK),

@@ -127,7 +127,7 @@ export function signerHelp(name: string): string {
   const notes = [
     `Commands, each with its own --help:\n${formatTable(rows)}`,
     EXIT_CODES_HELP,
-    `The manual: ${manualPath("operate/signer.md")}.`,
+    `The manual: ${manualPath("docs/operate/signer.md")}.`,
   ];
   return helpOf(
     {},

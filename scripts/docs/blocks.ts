@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
+import { MANUAL_FOLDERS } from "../../command/mirror.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
 
 const BLOCK_MARKERS = ["file", "continue", "background", "fails", "output", "skip", "tested-by"] as const;
@@ -49,10 +50,13 @@ const PART =
 
 const TEST_AND_TITLE = /^(?<test>\S+)\s+"(?<title>.+)"$/;
 
-/** README.md and every page under docs/, relative to the project. */
+/** README.md and every page of both manuals, relative to the project. */
 export function manualPages(): string[] {
-  const files = readdirSync(join(PROJECT_ROOT, "docs"), { recursive: true, encoding: "utf8" });
-  const pages = files.filter((file) => file.endsWith(".md") && !file.startsWith(".")).map((file) => `docs/${file.split(sep).join("/")}`);
+  const pages = MANUAL_FOLDERS.flatMap((folder) =>
+    readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: "utf8" })
+      .filter((file) => file.endsWith(".md") && !file.startsWith("."))
+      .map((file) => `${folder}/${file.split(sep).join("/")}`),
+  );
   return ["README.md", ...pages.sort()];
 }
 

@@ -6,15 +6,15 @@ import { PROJECT_ROOT } from "../../command/runtimes.ts";
 import { MODULES } from "../../modules/index.ts";
 import { checkTestsOf, manualPages, readPage } from "./blocks.ts";
 import { checkBackgroundJobs, checkCommandLines, checkEarlierReleases } from "./command_lines.ts";
-import { checkFirstPages } from "./first_pages.ts";
 import { checkHelpTexts, collectHelpTexts } from "./help_texts.ts";
+import { checkIndexes } from "./indexes.ts";
 import { checkMaturity } from "./maturity.ts";
 import { generateReference } from "./reference/index.ts";
 import { findStale } from "./reference/stored.ts";
 import { checkSidebar } from "./site/sidebar.ts";
 
 /** Returns a message for each stale reference page, oversized help, uncovered block, unknown flag, named release,
- *  job that `kill` would miss, page that the sidebar or the index lacks, overlong README, and stale level. */
+ *  job that `kill` would miss, page that the sidebar or its index lacks, and stale level. */
 export async function checkManual(): Promise<string[]> {
   const helpTexts = await collectHelpTexts();
   const paths = manualPages();
@@ -27,7 +27,7 @@ export async function checkManual(): Promise<string[]> {
     ...[...texts].flatMap(([path, text]) => checkEarlierReleases({ path, text })),
     ...[...texts].flatMap(([path, text]) => checkBackgroundJobs({ path, text })),
     ...checkSidebar(paths),
-    ...checkFirstPages(texts),
+    ...checkIndexes(texts),
     ...checkMaturity(
       MODULES.map(({ api }) => api),
       texts,

@@ -5,80 +5,80 @@ import { posix } from "node:path";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { MATURITY_LEVELS, type Maturity } from "../../types/modules/maturity.ts";
 
-/** The page is a path below docs/, without its ending. */
+/** The page is a path in the project. */
 type ModulePart = readonly [title: string, page: string];
 type OtherPart = readonly [...ModulePart, level: Maturity];
 
 const MODULE_PARTS: Readonly<Record<string, ModulePart>> = {
-  markets: ["spot markets", "build/trading"],
-  members: ["validator changes", "operate/validators"],
-  fastFinality: ["fast finality", "operate/fast-finality"],
-  builders: ["builders", "concepts/builders"],
-  revision: ["revisions", "operate/upgrades"],
-  symbols: ["symbols", "venue/markets"],
-  venue: ["venue keys", "venue/keys"],
-  oracles: ["price feeds", "venue/feeds"],
-  margin: ["perpetuals", "build/perpetuals"],
-  options: ["options", "build/options"],
-  lending: ["lending", "build/lending"],
-  rekey: ["key changes", "build/rekey"],
-  consortium: ["consortia", "operate/consortium"],
-  guards: ["guards", "build/guards"],
-  fees: ["congestion fees", "venue/fees"],
-  rent: ["rent", "venue/rent"],
-  settlement: ["settlement", "venue/settlement"],
-  statements: ["reconciliation", "build/reconcile"],
-  bridges: ["bridges", "venue/bridges"],
-  custody: ["custody", "venue/custody"],
-  namespaces: ["namespaces", "build/namespaces"],
-  programs: ["programs", "build/programs"],
-  rollups: ["optimistic rollups", "build/rollups"],
-  blobs: ["blobs", "build/blobs"],
-  shards: ["shards", "venue/shards"],
-  channels: ["state channels", "build/channels"],
-  validity: ["private transfers", "build/private-transfers"],
-  hidden: ["hidden pools", "build/hidden"],
+  markets: ["spot markets", "exchange/docs/build/trading.md"],
+  members: ["validator changes", "docs/operate/validators.md"],
+  fastFinality: ["fast finality", "docs/operate/fast-finality.md"],
+  builders: ["builders", "docs/concepts/builders.md"],
+  revision: ["revisions", "docs/operate/upgrades.md"],
+  symbols: ["symbols", "exchange/docs/venue/markets.md"],
+  venue: ["venue keys", "exchange/docs/venue/keys.md"],
+  oracles: ["price feeds", "exchange/docs/venue/feeds.md"],
+  margin: ["perpetuals", "exchange/docs/build/perpetuals.md"],
+  options: ["options", "exchange/docs/build/options.md"],
+  lending: ["lending", "exchange/docs/build/lending.md"],
+  rekey: ["key changes", "exchange/docs/build/rekey.md"],
+  consortium: ["consortia", "docs/operate/consortium.md"],
+  guards: ["guards", "exchange/docs/build/guards.md"],
+  fees: ["congestion fees", "docs/reference/fees.md"],
+  rent: ["rent", "docs/reference/rent.md"],
+  settlement: ["settlement", "exchange/docs/venue/settlement.md"],
+  statements: ["reconciliation", "exchange/docs/build/reconcile.md"],
+  bridges: ["bridges", "exchange/docs/venue/bridges.md"],
+  custody: ["custody", "exchange/docs/venue/custody.md"],
+  namespaces: ["namespaces", "docs/reference/namespaces.md"],
+  programs: ["programs", "exchange/docs/build/programs.md"],
+  rollups: ["optimistic rollups", "exchange/docs/build/rollups.md"],
+  blobs: ["blobs", "exchange/docs/build/blobs.md"],
+  shards: ["shards", "exchange/docs/venue/shards.md"],
+  channels: ["state channels", "exchange/docs/build/channels.md"],
+  validity: ["private transfers", "exchange/docs/build/private-transfers.md"],
+  hidden: ["hidden pools", "exchange/docs/build/hidden.md"],
 };
 
 /** The modules that a page is about, by its name in any section: `perpetuals` gives margin, and `custody-recovery` gives custody. */
 export function modulesOfPage(name: string): string[] {
   const parts = Object.entries(MODULE_PARTS);
-  return parts.filter(([module, [, page]]) => name.startsWith(module) || name === posix.basename(page)).map(([module]) => module);
+  return parts.filter(([module, [, page]]) => name.startsWith(module) || name === posix.basename(page, ".md")).map(([module]) => module);
 }
 
 const OTHER_PARTS: readonly OtherPart[] = [
-  ["consensus with standard finality", "concepts/finality", "stable"],
-  ["the ledger", "concepts/ledger", "stable"],
-  ["the testnet", "build/testnet", "stable"],
-  ["chaos scenarios", "chaos/scenarios", "stable"],
-  ["the simulator", "chaos/simulator", "stable"],
-  ["the encrypted mempool", "concepts/encrypted-mempool", "beta"],
-  ["shared signature checks", "operate/shared-checks", "beta"],
-  ["state sync", "operate/state-sync", "beta"],
-  ["pruning", "operate/pruning", "beta"],
-  ["the remote signer", "operate/signer", "beta"],
-  ["the standby", "operate/standby", "beta"],
-  ["closed networks", "operate/closed-network", "beta"],
-  ["the SDK", "build/client", "stable"],
-  ["applications", "build/applications", "beta"],
-  ["a node inside your program", "build/embedded-node", "beta"],
-  ["your own state machine", "build/cluster-alone", "beta"],
-  ["the dashboard", "build/dashboard", "beta"],
-  ["the customers' site", "venue/site", "beta"],
-  ["the gateway", "build/gateway", "experimental"],
-  ["CCXT", "build/ccxt", "beta"],
-  ["FIX", "build/fix", "beta"],
-  ["Hyperliquid's API", "build/hyperliquid", "beta"],
-  ["order links", "build/order-links", "stable"],
-  ["the venue file and its commands", "venue/venue-file", "beta"],
-  ["the back office", "venue/back-office", "beta"],
-  ["the detector", "build/surveillance", "beta"],
+  ["consensus with standard finality", "docs/concepts/finality.md", "stable"],
+  ["the ledger", "docs/concepts/ledger.md", "stable"],
+  ["the testnet", "docs/build/testnet.md", "stable"],
+  ["chaos scenarios", "docs/chaos/scenarios.md", "stable"],
+  ["the simulator", "docs/chaos/simulator.md", "stable"],
+  ["the encrypted mempool", "docs/concepts/encrypted-mempool.md", "beta"],
+  ["shared signature checks", "docs/concepts/shared-checks.md", "beta"],
+  ["state sync", "docs/operate/state-sync.md", "beta"],
+  ["pruning", "docs/operate/pruning.md", "beta"],
+  ["the remote signer", "docs/operate/signer.md", "beta"],
+  ["the standby", "docs/operate/standby.md", "beta"],
+  ["closed networks", "docs/operate/closed-network.md", "beta"],
+  ["the SDK", "docs/build/client.md", "stable"],
+  ["applications", "docs/build/applications.md", "beta"],
+  ["a node inside your program", "docs/build/embedded-node.md", "beta"],
+  ["your own state machine", "docs/build/cluster-alone.md", "beta"],
+  ["the dashboard", "docs/build/dashboard.md", "beta"],
+  ["the customers' site", "exchange/docs/venue/site.md", "beta"],
+  ["the gateway", "docs/reference/gateway.md", "experimental"],
+  ["CCXT", "exchange/docs/build/ccxt.md", "beta"],
+  ["FIX", "exchange/docs/build/fix.md", "beta"],
+  ["Hyperliquid's API", "exchange/docs/build/hyperliquid.md", "beta"],
+  ["order links", "exchange/docs/build/order-links.md", "stable"],
+  ["the venue file and its commands", "exchange/docs/venue/venue-file.md", "beta"],
+  ["the back office", "exchange/docs/venue/back-office.md", "beta"],
+  ["the detector", "exchange/docs/build/surveillance.md", "beta"],
 ];
 
 const WARNING = "Do not put money behind it.";
 
 const TABLE_PAGE = "docs/maturity.md";
-const LINE_START = "[Maturity](../maturity.md): ";
+const LINE_START = "[Maturity](";
 
 interface Part {
   readonly title: string;
@@ -108,12 +108,11 @@ export function checkMaturity(modules: readonly Declared[], pages: ReadonlyMap<s
 
 /** By path: the table's row for each level, and the line below each page's title. */
 function maturityLinesOf(modules: readonly Declared[]): ReadonlyMap<string, readonly string[]> {
-  const pathOf = (page: string): string => posix.join("docs", `${page}.md`);
   const parts: readonly Part[] = [
-    ...OTHER_PARTS.map(([title, page, level]) => ({ title, path: pathOf(page), level })),
-    ...Object.entries(MODULE_PARTS).flatMap(([module, [title, page]]) => {
+    ...OTHER_PARTS.map(([title, path, level]) => ({ title, path, level })),
+    ...Object.entries(MODULE_PARTS).flatMap(([module, [title, path]]) => {
       const level = modules.findLast(({ name }) => name === module)?.maturity;
-      return level === undefined ? [] : [{ title, path: pathOf(page), level, module }];
+      return level === undefined ? [] : [{ title, path, level, module }];
     }),
   ];
   const rows = MATURITY_LEVELS.map((level) => {
@@ -128,7 +127,8 @@ function linkOf({ title, path }: Part): string {
   return `[${title}](${posix.relative("docs", path)})`;
 }
 
-function lineOf({ level, module }: Part): string {
+function lineOf({ path, level, module }: Part): string {
   const warning = level === "experimental" ? ` ${WARNING}` : "";
-  return `${LINE_START}**${level}**${module === undefined ? "" : ` (\`${module}\`)`}.${warning}`;
+  const link = `${LINE_START}${posix.relative(posix.dirname(path), TABLE_PAGE)})`;
+  return `${link}: **${level}**${module === undefined ? "" : ` (\`${module}\`)`}.${warning}`;
 }

@@ -2,11 +2,13 @@
 
 import { execFileSync } from "node:child_process";
 import { CommandFailure } from "../../command/failure.ts";
+import { MANUAL_FOLDERS } from "../../command/mirror.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
 import { hasCommit, PREVIOUS_RELEASE } from "../previous_release.ts";
 import { actionOf, hasBlocksToRun, manualPages, type Page, parsePage, readPage } from "./blocks.ts";
 
-/** The steps of docs/operate/releases.md, as a reader would take them on a page: a text, and what replaces it. */
+/** The steps of docs/operate/releases.md, as a reader would take them on a page: a text, and what replaces it. The paths are that
+ *  release's. */
 const UPGRADE_STEPS: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
   "docs/build/embedded-node.md": [['amount: "5 USD" }', 'amount: "5 USD", open: true }']],
   "docs/build/channels.md": [["--store provider.sqlite --from 0", "--anybody --store provider.sqlite --from 0"]],
@@ -23,7 +25,7 @@ export function previousPages(paths: readonly string[]): Page[] {
   const read = (path: string): Page => parsePage(path, upgraded(path, git("show", `${PREVIOUS_RELEASE}:${path}`)));
   if (paths.length > 0) return paths.map(read);
   const today = new Set(manualPages().map((path) => runOf(readPage(path))));
-  const files = git("ls-tree", "-r", "--name-only", PREVIOUS_RELEASE, "README.md", "docs").split("\n");
+  const files = git("ls-tree", "-r", "--name-only", PREVIOUS_RELEASE, "README.md", ...MANUAL_FOLDERS).split("\n");
   const pages = files.filter((file) => file.endsWith(".md")).map(read);
   return pages.filter((page) => hasBlocksToRun(page) && !today.has(runOf(page)));
 }

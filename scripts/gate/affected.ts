@@ -8,14 +8,17 @@ import { type Importers, withImporters } from "./importers.ts";
 /** How near a change is to the nearest of these files or folders. Lower is nearer, and infinity means that it cannot affect them. */
 export type Ranking = (paths: readonly string[]) => number;
 
-/** A page imports nothing: it runs commands. These are the folders that each section of the manual is about. */
+/** A page imports nothing: it runs commands. These are the folders that each section of the manuals is about. */
 const SECTION_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   ".": ["cli", "testnet"],
   docs: ["cli", "testnet"],
-  "docs/build": ["client", "exchange/client", "exchange/integrations", "examples", "exchange/examples", "replicate"],
+  "docs/build": ["client", "exchange/client", "examples", "exchange/examples", "replicate"],
   "docs/chaos": ["chaos", "simulator", "testnet", "cli/chaos"],
   "docs/operate": ["cli", "node", "p2p", "storage"],
-  "docs/venue": ["cli", "exchange/cli", "exchange/venue_file"],
+  "docs/reference": ["cli", "client", "chaos", "testnet"],
+  "exchange/docs/build": ["client", "exchange/client", "exchange/integrations", "examples", "exchange/examples"],
+  "exchange/docs/chaos": ["chaos", "simulator", "testnet", "cli/chaos"],
+  "exchange/docs/venue": ["cli", "exchange/cli", "exchange/venue_file"],
 };
 
 /** The tests of these folders run chaos scenarios through the command, in a child process. */

@@ -210,7 +210,7 @@ function packageChecks(tool: MakeCheck): Check[] {
   return [
     rotating(tool("the package, installed and run", "package", "scripts/package.ts", "--check"), [...SUBJECTS.package, ...installing]),
     ...pages.map((path) => rotating(tool(`the code blocks of ${path}`, "package", "scripts/docs.ts", "run", path), [path])),
-    ...(hasCommit(PREVIOUS_RELEASE) ? [rotating(previous, ["README.md", "docs/"])] : []),
+    ...(hasCommit(PREVIOUS_RELEASE) ? [rotating(previous, ["README.md", "docs/", "exchange/docs/"])] : []),
     rotating(tool("the manual's site, built and searched", "package", "scripts/docs.ts", "build"), [...SUBJECTS.site, ...manualPages()]),
   ];
 }

@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, posix, sep } from "node:path";
+import { isInManual } from "../../command/mirror.ts";
 
 const CODE = /^ *(`{3,})[\s\S]*?^ *\1 *$|`[^`\n]*`/gm;
 const RELATIVE_LINK = /\]\((?![a-z][a-z0-9+.-]*:|#)([^)\s#]+)[^)]*\)/gi;
@@ -12,9 +13,9 @@ export function isShipped(path: string, files: readonly string[]): boolean {
   return ["README.md", "LICENSE", "package.json"].includes(path) || (last !== undefined && !last.startsWith("!"));
 }
 
-/** The package has all that the manual links to. Of what a specification or a folder's README links to, it has only the documents. */
+/** The package has all that the manuals link to. Of what a specification or a folder's README links to, it has only the documents. */
 export const isPromisedLink = ({ from, to }: Readonly<Record<"from" | "to", string>>): boolean =>
-  from.startsWith("docs/") || !from.includes("/") || to.endsWith(".md");
+  isInManual(from) || !from.includes("/") || to.endsWith(".md");
 
 /** A message for each promised link that leads nowhere in the installed package in `root`. */
 export function deadLinksOf(root: string): readonly string[] {

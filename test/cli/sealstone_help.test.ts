@@ -134,7 +134,7 @@ t.test("sealstone: help and messages cite no page that the package lacks", async
   t.ok(sources.includes("storage/errors.ts") && sources.includes("testnet/options/options.ts"), "imports are followed");
   const cited = sources.flatMap((source) => {
     const code = readFileSync(join(PROJECT_ROOT, source), "utf8").replace(/^\s*(\/\*\*|\*|\/\/).*$/gm, "");
-    return (code.replaceAll('manualPath("', "docs/").match(/[\w./-]+\/[\w-]+\.md\b/g) ?? []).map((page) => {
+    return (code.match(/[\w./-]+\/[\w-]+\.md\b/g) ?? []).map((page) => {
       return { source, page: page.replace("node_modules/sealstone/", "") };
     });
   });
@@ -148,7 +148,7 @@ t.test("sealstone: help that refers to the manual says where it is", async (t) =
   const helps = readFileSync(join(PROJECT_ROOT, "docs/reference/commands.md"), "utf8").split(/^### /m).slice(1);
   const referring = helps.filter((help) => /\bthe\s+manual\b/i.test(help));
   t.ok(referring.length > 0);
-  for (const help of referring) t.match(help, "node_modules/sealstone/docs/", help.split("\n")[0]);
+  for (const help of referring) t.match(help, /node_modules\/sealstone\/(exchange\/)?docs\//, help.split("\n")[0]);
 });
 
 t.test("sealstone --version: all manifests agree, and it is not the 0.1.0 that both earlier releases print", async (t) => {

@@ -1,4 +1,4 @@
-/** What docs/operate/shared-checks.md says of forgeries. One of seven validators forges, and it and the other two checkers of its batches
+/** What docs/concepts/shared-checks.md says of forgeries. One of seven validators forges, and it and the other two checkers of its batches
  *  attest and vote for everything. A second forger would have an honest checker, which would stop trusting attestations. */
 
 import t from "tap";

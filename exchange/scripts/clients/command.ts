@@ -1,4 +1,4 @@
-/** `sealstone simulate --clients`, see docs/chaos/clients.md. */
+/** `sealstone simulate --clients`, see exchange/docs/chaos/clients.md. */
 
 import { hash } from "node:crypto";
 import { writeFileSync } from "node:fs";

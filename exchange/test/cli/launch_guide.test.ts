@@ -19,7 +19,7 @@ t.test("commandsOf: loops, pipes and lists hide no command", async (t) => {
 });
 
 t.test("the launch guide: each operator runs at most 15 commands, and uses no folder of another", async (t) => {
-  const parts = blocksOf("docs/venue/launch.md")
+  const parts = blocksOf("exchange/docs/venue/launch.md")
     .filter(({ language }) => language === "sh")
     .flatMap(({ text }) => text.split(/^(?=# )/m))
     .map((part) => ({ who: /^# (.*)/.exec(part)?.[1], commands: commandsOf(part.replace(/^# .*/, "")) }));

@@ -10,7 +10,7 @@ import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { code, pageOf, prose, table } from "./markdown.ts";
 
 const INTRODUCTION = `These figures hold at revision ${LATEST_REVISION}. [\`simulate --costs\`](../chaos/simulator.md#costs) checks them.`;
-const GAS = `An operation has this [gas](../venue/fees.md#gas), or 1 for each of its slots if that is more. A chain's \`weights\` can raise it.
+const GAS = `An operation has this [gas](fees.md#gas), or 1 for each of its slots if that is more. A chain's \`weights\` can raise it.
   \`hookWork\` is the work of the module's hooks in one block.`;
 const TABLES = `"To fill" is what a stranger locks or spends for all rows at the defaults of \`network init\`, without fees. A
   [deposit](../concepts/deposits.md) rises as its table fills. A stake is what the module takes or holds for a row, and its parameters may

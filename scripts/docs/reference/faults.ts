@@ -1,4 +1,4 @@
-/** The tables of docs/chaos/faults.md, from the faults' declarations and the drivers' tables. The rest of that page is written by hand. */
+/** The tables of docs/reference/faults.md, from the faults' declarations and the drivers' tables. The rest of that page is written by hand. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { fieldsOf } from "../../../testnet/control/fault_words.ts";
 import { kindNamed } from "../../../testnet/faults/table.ts";
 import { assert } from "../../../types/assert.ts";
 
-export const FAULTS_PAGE = "docs/chaos/faults.md";
+export const FAULTS_PAGE = "docs/reference/faults.md";
 
 /** The size of the testnet that the examples are for. */
 const VALIDATORS = 4;
@@ -42,7 +42,7 @@ function scenarioRow({ name, about, fields }: AnyFault): readonly string[] {
   const { plan, kernel = plan } = kindNamed(name);
   const real =
     name === "custom"
-      ? ["[`runScenario`](your-application.md#your-own-faults)"]
+      ? ["[`runScenario`](../chaos/your-application.md#your-own-faults)"]
       : "unsupported" in plan
         ? "unsupported" in kernel
           ? []

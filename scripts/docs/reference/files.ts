@@ -10,7 +10,7 @@ const CONFIGURATION = `A validator, full node or builder reads one JSON file, gi
   relative to the file, or begin with \`~/\`. The file holds no secrets. \`sealstone validator --config FILE --check\` validates it without
   starting the node. [Set up a network](../operate/network.md) shows a complete one.`;
 const GENESIS = `The genesis is the JSON file from which all nodes of a chain start. Its hash is the chain id, so it cannot change later.
-  \`sealstone genesis\` makes it from a template and the validators' public keys. [Genesis](../venue/genesis.md) shows how to write a
+  \`sealstone genesis\` makes it from a template and the validators' public keys. [Genesis](genesis-template.md) shows how to write a
   template.`;
 const GENESIS_VALUES = `The defaults below are those of a template. A genesis file states its values, so that a later release reads the
   same chain from it. An amount is a decimal string or an integer, in the smallest unit of its asset. Accounts and keys are lower-case hex.

@@ -1,4 +1,4 @@
-/** The pages of docs/reference/, the tables of faults and the schema of venue files, which are generated from the code. */
+/** The pages of both manuals' references and the schema of venue files, which are generated from the code. */
 
 import { indexTablesPage } from "../../../exchange/scripts/docs/reference/index_tables.ts";
 import { venueChangesPage } from "../../../exchange/scripts/docs/reference/venue_changes.ts";
@@ -24,16 +24,16 @@ export async function generateReference(helpTexts: readonly HelpText[]): Promise
     commands: commandsPage(helpTexts),
     configuration: configurationPage(),
     genesis: genesisPage(venueTemplateSchema),
-    venue: venuePage(venueSchema),
-    "venue-changes": venueChangesPage(venueSchema),
     rpc: await rpcPage(),
     "result-codes": resultCodesPage(),
     costs: await costsPage(),
     metrics: await metricsPage(),
-    "index-tables": indexTablesPage(),
     sdk: sdkPage(),
   };
   return new Map(Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text]))
+    .set("exchange/docs/reference/venue.md", venuePage(venueSchema))
+    .set("exchange/docs/reference/venue-changes.md", venueChangesPage(venueSchema))
+    .set("exchange/docs/reference/index-tables.md", indexTablesPage())
     .set("exchange/venue_file/venue.schema.json", venueSchema)
     .set(FAULTS_PAGE, faultsPage());
 }

@@ -23,8 +23,8 @@ interface Operation {
 }
 
 const INTRODUCTION = `A node serves these routes, and describes them as OpenAPI 3.1 at \`GET /v1/openapi.json\`.
-  [The HTTP API](../build/http.md) explains errors, limits, the event stream and proofs. A declared module adds
-  [routes of its own](../build/modules.md). An amount is a decimal string in the smallest unit of its asset. A field with \`?\` may be
+  [The HTTP API](http.md) explains errors, limits, the event stream and proofs. A declared module adds
+  [routes of its own](modules.md). An amount is a decimal string in the smallest unit of its asset. A field with \`?\` may be
   absent. Any route can fail with \`badRequest\`, \`busy\` or \`internal\`.`;
 
 /** A route belongs to the first section whose pattern fits its path. */

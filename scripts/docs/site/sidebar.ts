@@ -1,7 +1,8 @@
-/** The order in which the manual is read. Every page under docs/ must have a place here. */
+/** The order in which the two manuals are read. Every page of them must have a place here. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { isInManual } from "../../../command/mirror.ts";
 import { PROJECT_ROOT } from "../../../command/paths.ts";
 
 export interface Chapter {
@@ -11,85 +12,54 @@ export interface Chapter {
 }
 
 const inFolder = (folder: string, names: string): string[] => names.split(" ").map((name) => `docs/${folder}/${name}.md`);
+const ofExchange = (folder: string, names: string): string[] => inFolder(folder, names).map((path) => `exchange/${path}`);
 
 export const CHAPTERS: readonly Chapter[] = [
   { title: "Start", pages: ["docs/index.md", "docs/quick-start.md", "docs/maturity.md", "docs/concepts/glossary.md"] },
   {
-    title: "Run a testnet and break it",
+    title: "Start a testnet, and build on it",
     pages: [
       ...inFolder("build", "testnet dashboard"),
-      ...inFolder("chaos", "your-application faults scenarios write-an-attack kernel reports debugging"),
-      ...inFolder("chaos", "simulator clients attacks"),
+      ...inFolder("build", "applications sql cluster-alone embedded-node"),
+      ...inFolder("build", "client events verify other-languages"),
+      ...inFolder("build", "bundles writing-builders"),
     ],
   },
   {
     title: "Run validators",
     pages: [
-      ...inFolder("operate", "network consortium closed-network install deploy node monitoring"),
-      ...inFolder("operate", "validators signer standby slashing"),
+      ...inFolder("operate", "network consortium closed-network install deploy monitoring"),
+      ...inFolder("operate", "validators signer standby"),
       ...inFolder("operate", "state-sync pruning restore new-chain"),
-      ...inFolder("operate", "fast-finality shared-checks builder"),
+      ...inFolder("operate", "fast-finality builder"),
       ...inFolder("operate", "releases upgrades"),
+    ],
+  },
+  {
+    title: "Chaos-test",
+    pages: [
+      ...inFolder("chaos", "your-application scenarios"),
+      ...inFolder("build", "workloads"),
+      ...inFolder("chaos", "reports debugging simulator write-an-attack attacks kernel"),
     ],
   },
   {
     title: "How it works",
     pages: [
-      ...inFolder("concepts", "finality encrypted-mempool builders ledger deposits consistency time trust"),
+      ...inFolder("concepts", "finality encrypted-mempool builders ledger deposits consistency time slashing shared-checks trust"),
       ...inFolder("protocol", "consensus ledger sealing network storage"),
       ...inFolder("design", "decisions proof speed"),
     ],
   },
   {
-    title: "Build on it",
-    pages: [
-      ...inFolder("build", "cluster-alone applications sql workloads embedded-node modules"),
-      ...inFolder("build", "client transfers events verify http other-languages gateway"),
-      ...inFolder("build", "bundles writing-builders"),
-    ],
-  },
-  {
-    title: "Trade",
-    pages: [
-      ...inFolder("build", "trading perpetuals trading-history trading-screen options lending"),
-      ...inFolder("build", "guards rekey"),
-      ...inFolder("build", "hyperliquid ccxt fix order-links"),
-    ],
-  },
-  {
-    title: "Run a venue",
-    pages: [
-      ...inFolder("venue", "launch venue-file operators genesis keys site many-pages"),
-      ...inFolder("venue", "day-by-day back-office fees fee-funds"),
-      ...inFolder("build", "surveillance"),
-      ...inFolder("venue", "markets feeds price-sources perpetuals maker program-settings"),
-      ...inFolder("venue", "margin losses wrong-index"),
-      ...inFolder("concepts", "deadlines"),
-      ...inFolder("chaos", "profit harm"),
-      ...inFolder("venue", "custody custody-recovery"),
-      ...inFolder("operate", "custody-version-2"),
-      ...inFolder("venue", "custody-exit"),
-      ...inFolder("chaos", "custody"),
-    ],
-  },
-  {
-    title: "Optional modules",
-    pages: [
-      ...inFolder("build", "programs writing-programs namespaces"),
-      ...inFolder("venue", "settlement bridges"),
-      ...inFolder("build", "reconcile outside-books"),
-      ...inFolder("venue", "rent shards"),
-      ...inFolder("build", "rollups blobs channels"),
-      ...inFolder("build", "private-transfers hidden"),
-    ],
-  },
-  {
     title: "Reference",
     pages: [
-      ...inFolder("reference", "commands configuration genesis rpc sdk result-codes costs metrics runtimes strategies"),
-      ...inFolder("reference", "resources deployments signer plans successor-chain"),
-      ...inFolder("reference", "venue venue-changes index-tables transactions"),
-      ...inFolder("reference", "markets-examples margin-examples venue-examples custody-examples"),
+      ...inFolder("reference", "commands configuration genesis genesis-template runtimes"),
+      ...inFolder("reference", "sdk modules transfers result-codes costs"),
+      ...inFolder("reference", "http rpc transactions gateway"),
+      ...inFolder("reference", "node resources metrics deployments signer plans successor-chain"),
+      ...inFolder("reference", "faults strategies"),
+      ...inFolder("reference", "fees rent namespaces"),
       ...inFolder("reference", "release-changes earlier-rules formats"),
     ],
   },
@@ -103,13 +73,55 @@ export const CHAPTERS: readonly Chapter[] = [
       "CHANGELOG.md",
     ],
   },
+  {
+    title: "Exchange: trade",
+    pages: [
+      "exchange/docs/index.md",
+      ...ofExchange("build", "trading perpetuals trading-history trading-screen options lending"),
+      ...ofExchange("build", "guards rekey"),
+      ...ofExchange("build", "hyperliquid ccxt fix order-links"),
+      ...ofExchange("chaos", "clients"),
+    ],
+  },
+  {
+    title: "Exchange: run a venue",
+    pages: [
+      ...ofExchange("venue", "launch venue-file operators keys site many-pages"),
+      ...ofExchange("venue", "day-by-day back-office fee-funds"),
+      ...ofExchange("build", "surveillance"),
+      ...ofExchange("venue", "markets feeds price-sources perpetuals maker program-settings"),
+      ...ofExchange("venue", "margin losses wrong-index"),
+      ...ofExchange("concepts", "deadlines"),
+      ...ofExchange("chaos", "profit harm"),
+      ...ofExchange("venue", "custody custody-recovery custody-version-2 custody-exit"),
+      ...ofExchange("chaos", "custody"),
+    ],
+  },
+  {
+    title: "Exchange: optional modules",
+    pages: [
+      ...ofExchange("build", "programs writing-programs"),
+      ...ofExchange("venue", "settlement bridges"),
+      ...ofExchange("build", "reconcile outside-books"),
+      ...ofExchange("venue", "shards"),
+      ...ofExchange("build", "rollups blobs channels"),
+      ...ofExchange("build", "private-transfers hidden"),
+    ],
+  },
+  {
+    title: "Exchange: reference",
+    pages: [
+      ...ofExchange("reference", "venue venue-changes index-tables"),
+      ...ofExchange("reference", "markets-examples margin-examples venue-examples custody-examples"),
+    ],
+  },
 ];
 
 /** Returns a message for each page of the manual that has no place, and for each place without a page. */
 export function checkSidebar(pages: readonly string[], chapters = CHAPTERS): string[] {
-  const listed = chapters.flatMap((chapter) => chapter.pages).filter((path) => path.startsWith("docs/"));
+  const listed = chapters.flatMap((chapter) => chapter.pages).filter(isInManual);
   return [
-    ...pages.filter((path) => path.startsWith("docs/") && !listed.includes(path)).map((path) => `${path} is not in ${THIS_FILE}`),
+    ...pages.filter((path) => isInManual(path) && !listed.includes(path)).map((path) => `${path} is not in ${THIS_FILE}`),
     ...listed.filter((path) => !pages.includes(path)).map((path) => `${THIS_FILE} lists ${path}, which does not exist`),
   ];
 }

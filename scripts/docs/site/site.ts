@@ -7,6 +7,7 @@ import { dirname, join } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { CommandFailure } from "../../../command/failure.ts";
+import { isInManual } from "../../../command/mirror.ts";
 import { findNpm } from "../../../command/npm.ts";
 import { PROJECT_ROOT } from "../../../command/paths.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../../command/run.ts";
@@ -26,9 +27,10 @@ const SETTINGS = ["config.js", "theme/index.js", "theme/theme.css"];
 const SEARCH_TERMS = {
   MEV: "concepts/encrypted-mempool",
   "front-running": "concepts/encrypted-mempool",
-  slashing: "operate/slashing",
+  slashing: "concepts/slashing",
   DKG: "protocol/sealing",
   "state sync": "operate/state-sync",
+  liquidation: "exchange/build/perpetuals",
 };
 
 /** Runs until it is interrupted. An edit of a page shows at once. */
@@ -59,13 +61,10 @@ export async function buildSite(node: string): Promise<string[]> {
 
 function writeSources(folder: string): Staged {
   const chapters = CHAPTERS.map(({ title, pages }) => ({ title, pages: pages.filter((path) => existsSync(join(PROJECT_ROOT, path))) }));
-  const staged = stage(PROJECT_ROOT, [
-    ...manualPages().filter((path) => path.startsWith("docs/")),
-    ...chapters.flatMap(({ pages }) => pages),
-  ]);
+  const staged = stage(PROJECT_ROOT, [...manualPages().filter(isInManual), ...chapters.flatMap(({ pages }) => pages)]);
   const sidebar = chapters.map(({ title, pages }, index) => ({
     text: title,
-    collapsed: index > 2,
+    collapsed: index > 3,
     items: pages.map((path) => ({ text: path === "docs/index.md" ? "Overview" : titleOf(path), link: `/${sitePathOf(path)}` })),
   }));
   const settings = SETTINGS.map((name) => [`.vitepress/${name}`, readFileSync(join(PROJECT_ROOT, "docs", ".vitepress", name))] as const);
@@ -120,7 +119,7 @@ async function checkSearch(): Promise<string[]> {
   });
   return Object.entries(SEARCH_TERMS).flatMap(([term, page]) => {
     const isFound = index.search(term, { combineWith: "AND" }).some(({ id }) => id.startsWith(`/${page}.html`));
-    return isFound ? [] : [`a search for "${term}" does not find docs/${page}.md`];
+    return isFound ? [] : [`a search for "${term}" does not find the page ${page}`];
   });
 }
 

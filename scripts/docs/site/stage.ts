@@ -1,8 +1,9 @@
-/** Turns the manual, which is plain Markdown for a Git host, into the sources of a site. The Markdown files that it links to outside docs/
- *  become pages too, and examples become listings. A link to other source code becomes plain text. */
+/** Turns the manual, which is plain Markdown for a Git host, into the sources of a site. The Markdown files that it links to outside the
+ *  two manuals become pages too, and examples become listings. A link to other source code becomes plain text. */
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
+import { isInManual } from "../../../command/mirror.ts";
 
 export interface Staged {
   /** The content of each file, by its path in the site. */
@@ -15,13 +16,13 @@ export interface Staged {
 /** Code is matched too, so that nothing inside it is taken for a link or a comment. */
 const PART = /^ *(`{3,})[\s\S]*?^ *\1 *$|^ *<!--[\s\S]*?-->\n?|`[^`]*`|(!?)\[((?:`[^`]*`|[^\]`])*)\]\(([^)\s]+)\)/gm;
 const IMAGE = /\.(png|jpe?g|gif|webp|svg)$/;
-const STAGED = /\.(md|ya?ml)$|^(docs|(exchange\/)?examples)\//;
+const STAGED = /\.(md|ya?ml)$|^(exchange\/)?(docs|examples)\//;
 /** The search covers the manual and these, and leaves out listings and the READMEs of folders. */
-const SEARCHED = /^docs\/.*\.md$|(^|\/)[A-Z]+(?<!README)\.md$/;
+const SEARCHED = /^(exchange\/)?docs\/.*\.md$|(^|\/)[A-Z]+(?<!README)\.md$/;
 
 /** Where a file of the project lies in the site. */
 export function sitePathOf(path: string): string {
-  const placed = path.startsWith("docs/") ? path.slice("docs/".length) : `source/${path.replace(/(^|\/)\./g, "$1_")}`;
+  const placed = isInManual(path) ? path.replace("docs/", "") : `source/${path.replace(/(^|\/)\./g, "$1_")}`;
   return path.endsWith(".md") || IMAGE.test(path) ? placed : `${placed.replaceAll(".", "_")}.md`;
 }
 

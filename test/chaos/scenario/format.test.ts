@@ -13,7 +13,7 @@ import { planProcesses } from "../../../testnet/scenarios/plan.ts";
 import { modules } from "../../support/simulator.ts";
 
 const textOf = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
-const FAULTS = textOf("docs/chaos/faults.md");
+const FAULTS = textOf("docs/reference/faults.md");
 const SCENARIOS = textOf("docs/chaos/scenarios.md");
 
 /** The names that the reader offers for an unknown one. */

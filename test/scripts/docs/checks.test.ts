@@ -8,7 +8,7 @@ import { MODULES } from "../../../modules/index.ts";
 import { actionOf, checkTestsOf, manualPages, parsePage } from "../../../scripts/docs/blocks.ts";
 import { checkBackgroundJobs, checkCommandLines, checkEarlierReleases } from "../../../scripts/docs/command_lines.ts";
 import { findMissingLine } from "../../../scripts/docs/expected_output.ts";
-import { checkFirstPages } from "../../../scripts/docs/first_pages.ts";
+import { checkIndexes } from "../../../scripts/docs/indexes.ts";
 import { checkMaturity } from "../../../scripts/docs/maturity.ts";
 import { checkSidebar } from "../../../scripts/docs/site/sidebar.ts";
 import { stage } from "../../../scripts/docs/site/stage.ts";
@@ -29,9 +29,9 @@ t.test("MK62: pages and table have the declared levels; a changed level, a stray
   const pages = new Map(manualPages().map((path) => [path, readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8")]));
   t.strictSame(checkMaturity(modules, pages), []);
   const promoted = modules.map((api) => (api.name === "blobs" ? { ...api, maturity: "stable" as const } : api));
-  t.match(checkMaturity(promoted, pages), [/^docs\/maturity.md must say/, /^docs\/build\/blobs.md must say.*\*\*stable\*\*/s]);
+  t.match(checkMaturity(promoted, pages), [/^docs\/maturity.md must say/, /^exchange\/docs\/build\/blobs.md must say.*\*\*stable\*\*/s]);
   t.match(checkMaturity([...modules, { name: "tips", version: 1 }], pages), [/version 1 of tips has no level/, /tips has no page/]);
-  const copied = new Map(pages).set("docs/build/tips.md", pages.get("docs/build/blobs.md") as string);
+  const copied = new Map(pages).set("docs/build/tips.md", pages.get("exchange/docs/build/blobs.md") as string);
   t.strictSame(checkMaturity(modules, copied), ["docs/build/tips.md must say nothing on maturity"]);
 });
 
@@ -140,13 +140,15 @@ t.test("findMissingLine: lines in order, with wildcards and varying numbers", as
 t.test("checkSidebar: every page has a place, and every place a page", async (t) => {
   const chapters = [{ title: "All", pages: ["docs/a.md", "docs/gone.md", "CHANGELOG.md"] }];
   t.match(checkSidebar(["README.md", "docs/a.md", "docs/new.md"], chapters), { length: 2, 0: /new\.md is not in/, 1: /gone\.md, which/ });
+  t.match(checkSidebar(["exchange/docs/new.md"], []), [/^exchange\/docs\/new\.md is not in/]);
 });
 
-t.test("checkFirstPages: the index links every page, and the README has at most 800 words", async (t) => {
-  const pages = new Map(Object.entries({ "README.md": "word\n".repeat(800), "docs/index.md": "[a](a/b.md#c) b.md", "docs/a/b.md": "" }));
-  t.same(checkFirstPages(pages), []);
-  pages.set("docs/b.md", "").set("README.md", "word ".repeat(801));
-  t.match(checkFirstPages(pages), { length: 2, 0: "does not link docs/b.md", 1: "has 801 words" });
+t.test("checkIndexes: each manual's own index links every page of it", async (t) => {
+  const pages = new Map(Object.entries({ "README.md": "", "docs/index.md": "[a](a/b.md#c) b.md [c](../exchange/docs/c.md)" }));
+  pages.set("docs/a/b.md", "").set("exchange/docs/index.md", "[d](d.md)").set("exchange/docs/d.md", "");
+  t.same(checkIndexes(pages), []);
+  pages.set("docs/b.md", "").set("exchange/docs/c.md", "");
+  t.same(checkIndexes(pages), ["docs/index.md does not link docs/b.md", "exchange/docs/index.md does not link exchange/docs/c.md"]);
 });
 
 t.test("checkBackgroundJobs: a page starts no job through npx", async (t) => {
@@ -178,6 +180,12 @@ t.test("stage: what the manual links to becomes a page, and only a missing file 
   t.match(files.get("source/x/code_yaml.md"), /search: false.*~yaml\na: 1\n~/s);
   t.equal(String(files.get("a/p.png")), "image");
   t.same(deadLinks, ["docs/a/page.md links to gone.md, which does not exist"]);
+});
+
+t.test("stage: the exchange's manual lies under exchange/, is searched, and keeps its links to the cluster's", async (t) => {
+  const root = folderWith(t, { "docs/index.md": "[a](../exchange/docs/index.md)", "exchange/docs/index.md": "[b](../../docs/index.md)" });
+  const { files } = stage(root, ["docs/index.md"]);
+  t.same(Object.fromEntries(files), { "index.md": "[a](./exchange/index.md)", "exchange/index.md": "[b](./../index.md)" });
 });
 
 t.test("stage: the examples of the cluster and of the exchange become listings", async (t) => {

@@ -73,7 +73,7 @@ t.test("selectAffected: a change of the chaos command or of a scenario selects t
 });
 
 t.test("rankingOf: a page is affected by itself, by its module, and by the folders of its section", async (t) => {
-  const pages = ["docs/build/perpetuals.md", "docs/venue/perpetuals.md", "docs/operate/restore.md"];
+  const pages = ["exchange/docs/build/perpetuals.md", "exchange/docs/venue/perpetuals.md", "docs/operate/restore.md"];
   const after = (path) => pages.filter((page) => Number.isFinite(rankingOf([path], importers)([page])));
   t.strictSame(after("exchange/modules/margin/state/index.ts"), pages.slice(0, 2));
   t.strictSame(after("storage/any.ts"), [pages[2]]);

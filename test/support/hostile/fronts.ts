@@ -20,7 +20,7 @@ const rpc = `http://127.0.0.1:${Number(rpcPort)}`;
 const { chainId } = (await (await fetch(`${rpc}/v1/genesis`)).json()) as { readonly chainId: ChainId };
 const token = crypto.randomUUID();
 
-/** Served in the way that docs/build/gateway.md names for each runtime. */
+/** Served in the way that docs/reference/gateway.md names for each runtime. */
 async function serveGateway(): Promise<number> {
   const { fetch, passLink } = createGateway({ nodes: [rpc], chainId });
   const { Deno } = globalThis as unknown as { readonly Deno?: DenoServer };

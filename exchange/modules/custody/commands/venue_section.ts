@@ -145,7 +145,7 @@ export function findQuorumRisk({ hosted, independent }: Readonly<Record<"hosted"
   if (independent >= independentWitnessesMinOf(hosted)) return undefined;
   const risk = "the witnesses on the validators' hosts are a quorum, so a break-in there can credit false deposits and sign payments";
   const remedy = `run ${independentWitnessesMinOf(kept)} on the watchers' hosts${kept < hosted ? `, and only ${kept} beside validators` : ""}`;
-  return `${risk}. Before real money, ${remedy} (docs/venue/custody.md#independent-witnesses)`;
+  return `${risk}. Before real money, ${remedy} (exchange/docs/venue/custody.md#independent-witnesses)`;
 }
 
 type Lists = Readonly<Record<"witnesses" | "independentWitnesses", readonly EvmAddress[]>>;

@@ -1,4 +1,4 @@
-/** CU29: a seeded theft on a venue, and the recovery by the steps of docs/operate/custody-version-2.md, while the thieves go on acting. Then
+/** CU29: a seeded theft on a venue, and the recovery by the steps of exchange/docs/venue/custody-version-2.md, while the thieves go on acting. Then
  *  everybody withdraws everything. Each honest customer must get its money, less at most its gain since the false entry. */
 
 import { createStream, type Stream } from "../../../../chaos/trace/streams.ts";

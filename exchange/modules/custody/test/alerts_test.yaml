@@ -1,5 +1,5 @@
 # promtool test rules alerts_test.yaml
-rule_files: [../../../../docs/venue/custody-alerts.yaml]
+rule_files: [../../../docs/venue/custody-alerts.yaml]
 tests:
   - name: all is well, but for short failures
     interval: 4m

@@ -19,7 +19,7 @@ t.setTimeout(600_000);
 
 const TO = `0x${"c1".repeat(20)}`;
 const { signal } = new AbortController();
-const LINES = blocksOf("docs/venue/custody.md").flatMap(({ language, text }) => (language === "sh" ? text.split("\n") : []));
+const LINES = blocksOf("exchange/docs/venue/custody.md").flatMap(({ language, text }) => (language === "sh" ? text.split("\n") : []));
 
 t.test("CU112: a running venue adds an independent witness and raises custody, and pays a withdrawal from before", { skip }, async (t) => {
   const anvil = await openAnvil(t);

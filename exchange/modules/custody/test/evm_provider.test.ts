@@ -112,7 +112,7 @@ t.test("runService: a failing task is logged once and shown in the metrics, dela
 
 t.test("alerts: they and the specification name the metrics that the programs have, and each alert is tested", async (t) => {
   const read = (path: string) => readFileSync(new URL(path, import.meta.url), "utf8");
-  const alerts = read("../../../../docs/venue/custody-alerts.yaml");
+  const alerts = read("../../../docs/venue/custody-alerts.yaml");
   const names = [...Object.keys(SERVICE_METRICS), "task_failing"].sort();
   t.same([...new Set(alerts.match(/(?<=sealstone_custody_)\w+/g))].sort(), names);
   t.same(

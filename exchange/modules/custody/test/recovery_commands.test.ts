@@ -21,7 +21,7 @@ t.setTimeout(600_000);
 
 const LOOT = `0x${"c1".repeat(20)}`;
 const DAY_MS = 86_400_000;
-const PAGE_LINES = blocksOf("docs/venue/custody-recovery.md").flatMap(({ text }) => text.split("\n"));
+const PAGE_LINES = blocksOf("exchange/docs/venue/custody-recovery.md").flatMap(({ text }) => text.split("\n"));
 
 async function openVenue(t) {
   const anvil = await openAnvil(t);

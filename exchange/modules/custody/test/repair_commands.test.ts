@@ -47,7 +47,7 @@ async function run(...words) {
   return json;
 }
 
-const PAGE_LINES = blocksOf("docs/operate/custody-version-2.md").flatMap(({ text }) => text.replaceAll("\\\n", " ").split("\n"));
+const PAGE_LINES = blocksOf("exchange/docs/venue/custody-version-2.md").flatMap(({ text }) => text.replaceAll("\\\n", " ").split("\n"));
 
 /** Runs the page's command that begins with these words, with `values` in place of its examples. */
 function runOfPage(command, values) {

@@ -30,7 +30,7 @@ function write(name: string, content: string | Uint8Array): string {
 }
 
 const market = "BTC-PERP";
-const ALERTS = join(PROJECT_ROOT, "docs/venue/program-alerts.yaml");
+const ALERTS = join(PROJECT_ROOT, "exchange/docs/venue/program-alerts.yaml");
 const accountOf = (name: string) => accountFromSeed(fromHex(idOf(name))).id;
 const textWith = (maker: string) =>
   `assets: { USD: {} }\nfeeds: { prices: { BTC/USD: { decimals: 2, mockPrice: 50000 } } }\nperpetuals: { contracts: { BTC/USD: } }\nmaker: { ${maker} }`;
@@ -160,7 +160,7 @@ t.test("MM4, MM5, FM1: it waits for its capital, quotes, and survives the loss o
   await second.said(/Stopped with an equity of 499\d\d\S* USD\. Open positions: 1\./);
   t.same([await trader.orders({ owner }), await trader.backstops()], [[], []]);
 
-  const [show, pay] = blocksOf("docs/venue/fee-funds.md")[0]
+  const [show, pay] = blocksOf("exchange/docs/venue/fee-funds.md")[0]
     .text.replaceAll(" net", ` ${folder}`)
     .replaceAll("npx sealstone ", "")
     .split("\n");

@@ -1,5 +1,5 @@
 # promtool test rules program_alerts_test.yaml
-rule_files: [../../../../docs/venue/program-alerts.yaml]
+rule_files: [../../../docs/venue/program-alerts.yaml]
 evaluation_interval: 1m
 tests:
   - name: all is well for 30 minutes, and then nothing is

@@ -28,7 +28,7 @@ const dollarsOf = (grains) => Math.round(grains / Number(DOLLAR));
 const op = (name, input) => slotsOf(margin, name, { subaccount: 1, market, ...input });
 const withoutFees = (text) => text.replace("takerFee: 0.045%\n  makerFee: 0.01%", "takerFee: 0%\n  makerFee: 0%");
 
-/** As in docs/venue/losses.md, Alice has 70,000 and is long 600,000 against Bob, and the fund has 200,000. Carol has only cash. */
+/** As in exchange/docs/venue/losses.md, Alice has 70,000 and is long 600,000 against Bob, and the fund has 200,000. Carol has only cash. */
 async function open(revision = LATEST_REVISION) {
   const venue = await openExampleVenue({ people: ["alice", "bob", "carol"], edit: withoutFees, revision });
   const money = (dollars) => ({ asset: venue.usd, grains: grainsOf(dollars) });

@@ -43,7 +43,7 @@ The file:
     "presets": { "pyth": { "ids": { "SUI/USD": "0x…" } } }
     "sourcesMin": 3
   For your own HTTP, WebSocket and CSV sources, see "Price sources" in the manual:
-  ${manualPath("venue/price-sources.md")}.`;
+  ${manualPath("exchange/docs/venue/price-sources.md")}.`;
 
 export function addReporter(parent: Command, ending: Ending): void {
   withTrustOptions(parent.command("report"))

@@ -115,7 +115,9 @@ t.test("X183: Pyth's price is scaled and as old as its time, and an unknown id d
 });
 
 t.test("X182, X187: the manual's files report dollars while USDT stands at 0.95, and contact only the exchanges they name", async (t) => {
-  const blocks = blocksOf("docs/venue/price-sources.md").filter(({ markers }) => markers["tested-by"]?.endsWith("presets.test.ts"));
+  const blocks = blocksOf("exchange/docs/venue/price-sources.md").filter(({ markers }) =>
+    markers["tested-by"]?.endsWith("presets.test.ts"),
+  );
   t.equal(blocks.length, 2);
   const prices = { "BTC/USD": 57_000, "BTC/USDT": 60_000, "USDT/USD": 0.95, "ETH/BTC": 0.03, "PEPE/USDT": 1e-5, "PEPE/USD": 9.5e-6 };
   const expected = { "BTC/USD": 57_000, "USDT/USD": 0.95, "ETH/BTC": 0.03, "KPEPE/USD": 0.0095 };

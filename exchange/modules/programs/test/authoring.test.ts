@@ -20,7 +20,7 @@ import { compileText, listingOf } from "./listing.ts";
 import { accountOf, openProgram } from "./memory_host.ts";
 
 const skip = findCompiler() === undefined && "assemblyscript is not installed";
-const BLOCKS = blocksOf("docs/build/writing-programs.md");
+const BLOCKS = blocksOf("exchange/docs/build/writing-programs.md");
 
 function emptyFolder(t) {
   const cwd = mkdtempSync(join(tmpdir(), "sealstone-program-"));

@@ -61,7 +61,7 @@ t.test("VM17: the manual's commands write, build, deploy and call the counter, a
   const net = await startTestnet({ validators: 1, module: "programs" });
   t.teardown(() => net.stop());
   const { cwd, run, built } = project(t);
-  const [, , commands, source] = blocksOf("docs/build/writing-programs.md").map(({ text }) => text);
+  const [, , commands, source] = blocksOf("exchange/docs/build/writing-programs.md").map(({ text }) => text);
   let printed = "";
   for (const line of commands.trim().split("\n")) printed += await run(line, { SEALSTONE_NODE: net.url });
   t.ok(readFileSync(join(cwd, "src/lib.rs"), "utf8").includes(source.trim()), "the manual shows the example's own lines");

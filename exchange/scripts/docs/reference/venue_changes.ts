@@ -6,7 +6,7 @@ import { LATER_CHANGES, type LaterChange, type Way } from "../../../venue_file/l
 import { leafFieldsOf } from "./venue_file.ts";
 
 const INTRODUCTION = `This page says how each [field of \`venue.yaml\`](venue.md) changes on a running chain that is up to date. Edit the file,
-  and [compare it with the chain](../operate/upgrades.md#change-a-venue-from-its-file) to get the commands. Read [Never](#never) before you
+  and [compare it with the chain](../../../docs/operate/upgrades.md#change-a-venue-from-its-file) to get the commands. Read [Never](#never) before you
   found a chain.`;
 
 const WAYS: Readonly<Record<Way, readonly [title: string, text: string]>> = {
@@ -16,7 +16,7 @@ const WAYS: Readonly<Record<Way, readonly [title: string, text: string]>> = {
     `The [signers](../venue/keys.md) approve it, it waits for \`keys.delay\`, and the guardian can strike it out. Markets, feeds and contracts are
     also added and taken out in this way.`,
   ],
-  "by plan": ["By plan", "The validators sign an [upgrade plan](../operate/upgrades.md). It also adds modules."],
+  "by plan": ["By plan", "The validators sign an [upgrade plan](../../../docs/operate/upgrades.md). It also adds modules."],
   never: ["Never", "Nor is a module or an asset's symbol ever removed, since accounts may hold money in them."],
 };
 

@@ -1,4 +1,4 @@
-/** The example of docs/build/ccxt.md on a real validator, where orders are sealed and receipts proven. */
+/** The example of exchange/docs/build/ccxt.md on a real validator, where orders are sealed and receipts proven. */
 
 import { execFile } from "node:child_process";
 import process from "node:process";
@@ -15,7 +15,7 @@ import { until } from "../../../modules/margin/test/served_venue.ts";
 t.setTimeout(240_000);
 
 t.test("the manual's bot opens a position, places and cancels a stop, and watches the book", { skip: skipWithout("ccxt") }, async (t) => {
-  const [, commands, bot, watching] = blocksOf("docs/build/ccxt.md");
+  const [, commands, bot, watching] = blocksOf("exchange/docs/build/ccxt.md");
   await using net = await startTestnet({ validators: 1, perps: 1 });
   const options = { cwd: t.testdir(), env: { ...process.env, SEALSTONE_NODE: net.url } };
   const run = async (...args: string[]) => (await promisify(execFile)(process.execPath, args, options)).stdout;

@@ -75,7 +75,7 @@ t.test("sealstone fix: QuickFIX trades with an agent's key", { skip: noQuickFix 
   writeFileSync(join(folder, "agent.seed"), Buffer.from(testnetSeed(AGENT)).toString("hex"));
   await using venue = await serveVenue();
   const [owner, other] = await openMarkets(venue);
-  const [command, settings] = blocksOf("docs/build/fix.md").map(({ text }) => text);
+  const [command, settings] = blocksOf("exchange/docs/build/fix.md").map(({ text }) => text);
   const args = command.split("npx sealstone ").at(-1).trim().split(" ");
   // Without this flag of the manual, the orders stay.
   const staying = args.filter((each) => each !== "--cancel-on-disconnect");
@@ -143,7 +143,7 @@ t.test("FX11, FX12, FX14: with the manual's settings, QuickFIX keeps its orders 
   let aheadMs = midnightMs - 110_000 - now();
   Date.now = () => now() + aheadMs;
   const { venue, port, options } = await serveGateway(t, { codec, cancelOnDisconnect: true, dayOf: readResetTime("00:00") });
-  const settings = blocksOf("docs/build/fix.md")[1].text.replace("9878", port);
+  const settings = blocksOf("exchange/docs/build/fix.md")[1].text.replace("9878", port);
   const client = startInitiator({ program, folder: options.directory, password: PASSWORD, settings, aheadMs });
   t.teardown(() => client.kill());
   const sell = (lots) => venue.run({ open: [[BOB, takes(1, "sell", 100, lots)]] });

@@ -1,4 +1,4 @@
-/** The first fill of docs/build/hyperliquid.md. The namespace has its own ports, so the page's default is free. */
+/** The first fill of exchange/docs/build/hyperliquid.md. The namespace has its own ports, so the page's default is free. */
 
 import { createClient, margin } from "../../../../client/index.ts";
 import { blocksOf } from "../../../../scripts/docs/blocks.ts";
@@ -8,7 +8,7 @@ import { runPython, testIsolated } from "./isolated.ts";
 import { startGateway } from "./venue.ts";
 
 testIsolated(import.meta.filename, "the manual's bot gets a fill", async (t) => {
-  const [, setup, bot] = blocksOf("docs/build/hyperliquid.md");
+  const [, setup, bot] = blocksOf("exchange/docs/build/hyperliquid.md");
   await using net = await startTestnet({ validators: 1, perps: 1 });
   const cwd = t.testdir();
   await using _gateway = await startGateway(setup.text.trim().split(" ").slice(2), { cwd, env: { SEALSTONE_NODE: net.url } });

@@ -64,7 +64,7 @@ test("IX2: the command and then the server are killed between the rows and the c
   process.kill(backend.pid, "SIGKILL");
   await until(child, `SELECT 1 FROM progress WHERE height = ${day.blocks.length - 1}`);
   t.same(await dumpOf(database), expected);
-  const [alerted] = readFileSync(`${PROJECT_ROOT}/docs/venue/indexer-alerts.yaml`, "utf8").match(/sealstone_\w+/);
+  const [alerted] = readFileSync(`${PROJECT_ROOT}/exchange/docs/venue/indexer-alerts.yaml`, "utf8").match(/sealstone_\w+/);
   t.match(await (await fetch(`http://127.0.0.1:${port}/metrics`)).text(), `\n${alerted} 16999992`);
   process.kill(child.pid, "SIGTERM");
   t.same(await once(child, "exit"), [0, null]);
@@ -77,7 +77,7 @@ test("a wrong password ends it at once, and is not shown", async (t) => {
 
 test("each query of the dashboard gives the day's figure", async (t, database) => {
   await day.index(database);
-  const { panels } = JSON.parse(readFileSync(`${PROJECT_ROOT}/docs/venue/business-board.json`, "utf8"));
+  const { panels } = JSON.parse(readFileSync(`${PROJECT_ROOT}/exchange/docs/venue/business-board.json`, "utf8"));
   const values = {};
   for (const { title, targets } of panels) {
     const sql = targets[0].rawSql.replace("$__timeFilter(time)", "time > '2023-01-01'").replace("$__interval_ms", "60000");

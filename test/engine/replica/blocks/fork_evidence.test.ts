@@ -1,4 +1,4 @@
-/** What a fork leaves behind, as docs/operate/slashing.md says. Validators 2 and 3 of four are faulty. They run the honest code, and the
+/** What a fork leaves behind, as docs/concepts/slashing.md says. Validators 2 and 3 of four are faulty. They run the honest code, and the
  *  test sends validator 0 their commit votes for a view that they then give up together with validator 1. */
 
 import t from "tap";
