@@ -15,4 +15,4 @@ export const PROJECT_ROOT = fileURLToPath(new URL("..", import.meta.url));
 export const CACHE = join(PROJECT_ROOT, "node_modules", ".cache", "sealstone");
 
 /** Where a page of a manual is, for help texts, which are the same in every installation. `path` is relative to the project. */
-export const manualPath = (path: string): string => `node_modules/sealstone/${path}, or ${path} in a checkout`;
+export const manualPath = (path: string): string => `node_modules/sealstone/${path}, or the same file in a checkout`;

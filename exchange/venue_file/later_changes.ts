@@ -29,7 +29,11 @@ const DEPLOYMENT = "Start, stop or move the programs. The chain does not know th
 const QUOTING = "spread skew layers size positionMax stressMove";
 
 export const LATER_CHANGES: readonly LaterChange[] = [
-  atOnce("", "validators", "Their operators [register or leave](../../../docs/operate/validators.md), from the next epoch on. It needs `members`."),
+  atOnce(
+    "",
+    "validators",
+    "Their operators [register or leave](../../../docs/operate/validators.md), from the next epoch on. It needs `members`.",
+  ),
   atOnce("", "hosts", "The operator [moves its node](../../../docs/operate/validators.md#replace-a-machine-or-rotate-a-key)."),
   atOnce("site", "nodes name colour darkColour", "Write and publish [the site](../venue/site.md) again."),
   atOnce("accounts.*", "testnetBalances", "Only a new testnet reads them."),
@@ -111,6 +115,7 @@ export const LATER_CHANGES: readonly LaterChange[] = [
   planned("modules.validity", "accountFee proofEvery exit", ""),
   planned("modules.hidden", "accountFee patience pools", "The plan opens the pools that it lists, and closes none."),
   planned("modules.revision", "recordDeposit recordsMax", ""),
+  planned("modules.consortium", "applicationVersion applicationHash", "`upgrade plan` takes them from the application's file."),
 
   never("", "name", "It is hashed into the chain id, which every signature names."),
   never("assets.*", "decimals", "Every balance and every signed amount counts in them."),
