@@ -25,11 +25,13 @@ const NKTKAS = '"$HOME"/.cache/sealstone-nktkas';
 const RUNNERS = '"$HOME"/.cache/sealstone-runners';
 const UV = `${PYTHON}/uvtool/bin/uv`;
 
-const WORKERD_VERSION = "1.20261117.1";
-const BOTS = "hyperliquid-python-sdk==0.24.0 ccxt==4.5.98 freqtrade==2026.9";
-const NKTKAS_PACKAGES = "@nktkas/hyperliquid@0.33.3 ts-json-schema-generator@2.4.0 ajv@8.21.0";
+const WORKERD_VERSION = "1.20270101.1";
+const BOTS = "hyperliquid-python-sdk==0.24.0 ccxt==4.6.1 freqtrade==2026.11";
+const NKTKAS_PACKAGES = "@nktkas/hyperliquid@0.33.3 ts-json-schema-generator@2.10.0 ajv@8.21.0";
 const RUNNER_PACKAGES = "jest@30.5.2 vitest@5.1.2";
-const NAUTILUS = "nautilus_trader==2.0.0rc6";
+const NAUTILUS = "nautilus_trader==2.0.0rc7";
+/** NautilusTrader has no build for Python 3.15 yet. The examples and the other clients run on the default Python. */
+const NAUTILUS_PYTHON = '"$(cat exchange/test/integrations/hyperliquid/.python-version)"';
 
 export const INSTALLERS: readonly Installer[] = [
   // The engines that check exported networks.
@@ -58,8 +60,8 @@ export const INSTALLERS: readonly Installer[] = [
   {
     name: "CCXT for Python",
     words: ["structure tests are"],
-    check: `[ -d ${PEERS_HOME}/python/ccxt-4.5.92.dist-info ]`,
-    install: `python3 -m pip install -q --upgrade --no-compile --target ${PEERS_HOME}/python ccxt==4.5.92`,
+    check: `[ -d ${PEERS_HOME}/python/ccxt-4.6.1.dist-info ]`,
+    install: `python3 -m pip install -q --upgrade --no-compile --target ${PEERS_HOME}/python ccxt==4.6.1`,
   },
   // The first import compiles them.
   {
@@ -75,12 +77,12 @@ export const INSTALLERS: readonly Installer[] = [
     check: `[ -d ${PEERS_HOME}/python/pynacl-1.6.2.dist-info ]`,
     install: `python3 -m pip install -q --no-compile --target ${PEERS_HOME}/python pynacl==1.6.2`,
   },
-  // Freqtrade needs Python 3.11 or later, and pip would take minutes.
+  // pip would take minutes for Freqtrade, so uv installs it.
   {
     name: "Hyperliquid's clients",
     words: ["Freqtrade is"],
     ...noted(`${PYTHON}/bots`, BOTS, [
-      `python3 -m pip install -q --upgrade --target ${PYTHON}/uvtool uv==0.14.0`,
+      `python3 -m pip install -q --upgrade --target ${PYTHON}/uvtool uv==0.14.1`,
       `${UV} venv -q --clear -p python3 ${PYTHON}/bots`,
       `${UV} pip install -q -p ${PYTHON}/bots ${BOTS}`,
     ]),
@@ -102,14 +104,14 @@ export const INSTALLERS: readonly Installer[] = [
   debian("systemd", "systemd-analyze", "command -v systemd-analyze"),
   debian("chromium", "Chromium", "command -v chromium"),
   debian("prometheus", "promtool", "command -v promtool"),
-  // It has wheels from Python 3.12 on. It comes last, so that a slow download takes no time from the others.
+  // It comes last, so that a slow download takes no time from the others.
   {
     name: "NautilusTrader",
     words: ["NautilusTrader is"],
     secondsMax: 120,
     ...noted(`${PYTHON}/nautilus`, NAUTILUS, [
-      'for bin in "$HOME"/.pyenv/versions/3.1[2-4]*/bin; do PATH="$PATH:$bin"; done',
-      `${UV} venv -q --clear --no-python-downloads -p ">=3.12,<3.15" ${PYTHON}/nautilus`,
+      `for bin in "$HOME"/.pyenv/versions/${NAUTILUS_PYTHON}*/bin; do PATH="$PATH:$bin"; done`,
+      `${UV} venv -q --clear --no-python-downloads -p ${NAUTILUS_PYTHON} ${PYTHON}/nautilus`,
       `${UV} pip install -q --only-binary :all: -p ${PYTHON}/nautilus ${NAUTILUS}`,
     ]),
   },

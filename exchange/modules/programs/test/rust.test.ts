@@ -26,17 +26,17 @@ const skip =
   (!(libraries && existsSync(libraries)) && `cargo with the target ${RUST_TARGET} is not installed`);
 
 /** Without the example's profile, as `cargo new --lib` leaves it. */
-const PLAIN = '[package]\nname = "counter"\nversion = "0.1.0"\nedition = "2021"\n[lib]\ncrate-type = ["cdylib"]\n[workspace]\n';
+const PLAIN = '[package]\nname = "counter"\nversion = "0.1.0"\nedition = "2024"\n[lib]\ncrate-type = ["cdylib"]\n[workspace]\n';
 
 const HEAVY = `mod sealstone;
 use sealstone::{input, output};
 use std::collections::BTreeMap;
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn squares() {
     let map: BTreeMap<u32, String> = (0..input().u32()).map(|n| (n, format!("{}", n * n))).collect();
     output(format!("{:?}", map.values().rev().take(2).collect::<Vec<_>>()).as_bytes());
 }
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn allocate() {
     let bytes = std::hint::black_box(vec![7u8; input().u32() as usize]);
     output(&bytes[bytes.len().saturating_sub(1)..]);

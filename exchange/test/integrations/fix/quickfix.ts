@@ -16,6 +16,7 @@ export const hasQuickFix = (): boolean =>
 /** Returns the program's path. */
 export async function buildInitiator(folder: string): Promise<string> {
   const [source, program] = [join(import.meta.dirname, "initiator.cpp"), join(folder, "initiator")];
+  // The headers of Debian's QuickFIX have dynamic exception specifications, which C++17 removed.
   await promisify(execFile)("g++", ["-std=c++14", "-w", source, "-o", program, "-lquickfix", "-pthread"]);
   return program;
 }

@@ -4,18 +4,18 @@ mod sealstone;
 use sealstone::{caller, get, input, key_of, output, put, refuse_payment};
 
 /// Tells clients how to write arguments and read results. Keep the line break at the start.
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn describe() {
     refuse_payment();
     output(b"\nadd(step: u32) -> (count: u128)\ncountOf(owner: account) -> (count: u128)");
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn init() {
     refuse_payment();
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 pub extern "C" fn add() {
     refuse_payment();
     let key = key_of("count", &caller());
@@ -24,7 +24,7 @@ pub extern "C" fn add() {
     output(&count.to_le_bytes());
 }
 
-#[export_name = "countOf"]
+#[unsafe(export_name = "countOf")]
 pub extern "C" fn count_of() {
     refuse_payment();
     let key = key_of("count", &input().bytes());

@@ -8,7 +8,7 @@ pub type Bytes32 = [u8; 32];
 /// All host calls. An account or key has 32 bytes, a cell 64, and an amount 16.
 pub mod host {
     #[link(wasm_import_module = "env")]
-    extern "C" {
+    unsafe extern "C" {
         pub fn input(to: *mut u8, room: usize) -> usize;
         pub fn output(from: *const u8, length: usize);
         pub fn abort(from: *const u8, length: usize) -> !;
