@@ -29,7 +29,7 @@ const BUSY_WAIT_MS_MAX = 15_000;
 export async function checkPlan(signed: SignedPlan, choice: NodeChoice): Promise<PlanCheck> {
   const call = createRouteCaller({ baseUrl: baseUrlOf(choice.node), deadlineMs: CHECK_DEADLINE_MS });
   const body = { contentType: "application/octet-stream", bytes: signedPlanCodec.encode(signed) };
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     const check = answered(await call(planCheckRoute, {}, { body }), choice);
     const waitMs = Math.max(100, check.trial?.retryAfterMs ?? Number.POSITIVE_INFINITY);
     waitedMs += waitMs;

@@ -45,14 +45,7 @@ export interface PreparedBundle extends BundleContents {
  *  sealed bundle. notOpen: a transaction is sealed or malformed. nonceOrder: a sender's nonces do not ascend. tipOutOfRange: negative, or
  *  not below 2^128. heightOutOfRange: not a height, or 0. rangeEmpty: the last height, or an expiry, is below the first height. */
 export type BundleFlaw =
-  | "empty"
-  | "tooManyTransactions"
-  | "oversize"
-  | "notOpen"
-  | "nonceOrder"
-  | "tipOutOfRange"
-  | "heightOutOfRange"
-  | "rangeEmpty";
+  "empty" | "tooManyTransactions" | "oversize" | "notOpen" | "nonceOrder" | "tipOutOfRange" | "heightOutOfRange" | "rangeEmpty";
 
 /** `position` is the index of the offending transaction, or undefined if the reason concerns the whole bundle. */
 export type PrepareBundleResult =

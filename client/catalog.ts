@@ -75,7 +75,7 @@ export function unknownName(given: {
 
 export async function fetchAssetList(call: CallRoute, signal: AbortSignal | undefined): Promise<Answer<AssetList>> {
   const assets: AssetList["assets"][number][] = [];
-  for (let from = 0; assets.length < LIST_MAX; ) {
+  for (let from = 0; assets.length < LIST_MAX;) {
     const page = await call(assetsRoute, { from }, { signal });
     if (!page.ok) return page;
     const { feeAsset, next } = page.value;

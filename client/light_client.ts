@@ -35,15 +35,7 @@ import {
  *  otherBody: the transactions do not match the header. notFinal: the node does not report the transaction as final. inBundle:
  *  the node reports that it ran in a builder's bundle, whose transaction hashes no header commits to. */
 export type LightFlaw =
-  | BoundaryError
-  | CertificateError
-  | AccountProofFlaw
-  | "otherChain"
-  | "stale"
-  | "behind"
-  | "otherBody"
-  | "notFinal"
-  | "inBundle";
+  BoundaryError | CertificateError | AccountProofFlaw | "otherChain" | "stale" | "behind" | "otherBody" | "notFinal" | "inBundle";
 
 export type Proven<Value> =
   | { readonly ok: true; readonly value: Value; readonly header: BlockHeader }

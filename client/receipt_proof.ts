@@ -15,16 +15,10 @@ import { type CertificateError, type ChainTrust, verifyHeader } from "./certifie
 
 /** notCertified: the node sent no certificate. wrongRoot: the proof does not lead to the header's root. */
 export type StateProofFlaw =
-  | "notCertified"
-  | "malformedHeader"
-  | "malformedCertificate"
-  | CertificateError
-  | "malformedProof"
-  | "wrongRoot";
+  "notCertified" | "malformedHeader" | "malformedCertificate" | CertificateError | "malformedProof" | "wrongRoot";
 
 export type ProvenState<Value, Flaw = StateProofFlaw> =
-  | { readonly ok: true; readonly value: Value; readonly header: BlockHeader }
-  | { readonly ok: false; readonly reason: Flaw };
+  { readonly ok: true; readonly value: Value; readonly header: BlockHeader } | { readonly ok: false; readonly reason: Flaw };
 
 export interface ProvenReceipt {
   readonly height: number;

@@ -149,7 +149,7 @@ export function createBlockTree(start: ParentFacts): BlockTree {
     remove,
     pathTo(blockHash) {
       const path: TreeBlock[] = [];
-      for (let hash = blockHash; hash !== tree.root.blockHash; ) {
+      for (let hash = blockHash; hash !== tree.root.blockHash;) {
         const block = blocks.get(hash);
         assert(block?.isConnected === true, "a path leads from the root to a connected block");
         path.push(block);

@@ -1,7 +1,7 @@
 /** One organisation's HTTP API. It signs with that organisation's account and has no authentication, so it listens on loopback. */
 
 import { once } from "node:events";
-import { createServer, type IncomingMessage } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
 import type { Client, ModuleClient, OperationResult, ReadResult } from "../client/index.ts";
 import { whyForeignHost } from "../scripts/entries/node.ts";
@@ -50,14 +50,16 @@ export async function serve({ client, application, port }: { client: Client; app
     return [status, { error: result.reason, advice: result.advice }];
   }
 
-  const server = createServer(async (request, response) => {
+  async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [status, body] = await respond(request).catch(
       (error) => [error instanceof URIError ? 400 : 504, { error: error.message }] as const,
     );
     const [type, data] =
       body instanceof Uint8Array ? ["application/octet-stream", body] : ["application/json", `${JSON.stringify(body)}\n`];
     response.writeHead(status, { "Content-Type": type, "X-Content-Type-Options": "nosniff" }).end(data);
-  });
+  }
+
+  const server = createServer((request, response) => void answer(request, response));
   await once(server.listen(port, "127.0.0.1"), "listening");
   return { url: `http://127.0.0.1:${(server.address() as { port: number }).port}`, stop: () => server.close().closeAllConnections() };
 }

@@ -36,8 +36,7 @@ export type Message =
   | SealingMessage;
 
 export type DecodedMessage =
-  | { readonly ok: true; readonly message: Message }
-  | { readonly ok: false; readonly reason: DecodeFailure | "unknownType" };
+  { readonly ok: true; readonly message: Message } | { readonly ok: false; readonly reason: DecodeFailure | "unknownType" };
 
 export { transactionBatchCodec };
 

@@ -14,8 +14,7 @@ interface AboutBlock {
 
 /** What a validator signs. `fastVote` and `keep` exist only with fast finality. */
 export type Vote =
-  | ({ readonly kind: "vote" | "commit" | "fastVote" | "keep" } & AboutBlock)
-  | { readonly kind: "timeout"; readonly view: number };
+  ({ readonly kind: "vote" | "commit" | "fastVote" | "keep" } & AboutBlock) | { readonly kind: "timeout"; readonly view: number };
 
 export interface ProposalMessage extends AboutBlock {
   readonly kind: "proposal";

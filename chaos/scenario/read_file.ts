@@ -10,8 +10,7 @@ import { formatOf, mistakesText, readScenario } from "./read.ts";
 
 /** `mistakes`: one line each, `path: message`. */
 export type ScenarioFileResult =
-  | { readonly ok: true; readonly scenario: Scenario }
-  | { readonly ok: false; readonly mistakes: readonly string[] };
+  { readonly ok: true; readonly scenario: Scenario } | { readonly ok: false; readonly mistakes: readonly string[] };
 
 export function readScenarioFile(file: string): ScenarioFileResult {
   const format = formatOf(file);

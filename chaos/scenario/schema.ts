@@ -53,8 +53,7 @@ const SEED_MAX = 2 ** 32 - 1;
 const PHASE_MS_MAX = 3_600_000;
 
 export type ParsedScenario =
-  | { readonly ok: true; readonly scenario: Scenario }
-  | { readonly ok: false; readonly mistakes: readonly Mistake[] };
+  { readonly ok: true; readonly scenario: Scenario } | { readonly ok: false; readonly mistakes: readonly Mistake[] };
 
 /** Checks a value that was read from a file or built. `readText` resolves the matrix that it names. */
 export function parseScenario(value: unknown, readText?: TextReader): ParsedScenario {

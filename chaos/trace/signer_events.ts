@@ -9,16 +9,7 @@ export type SignedPayload = Omit<VotePayload, "kind"> & { readonly kind: VoteKin
 /** What is wrong with a node, by the simulator's own knowledge. noSigner: its reports do not arrive. noLink: the active node hears no
  *  validator. noFirstLink: it has heard none since it became active. unconnected: a node that is not active is connected to none. */
 export type NodeFault =
-  | "gone"
-  | "frozen"
-  | "noSigner"
-  | "hungWrite"
-  | "hungWorker"
-  | "hungLedger"
-  | "diverged"
-  | "noLink"
-  | "noFirstLink"
-  | "unconnected";
+  "gone" | "frozen" | "noSigner" | "hungWrite" | "hungWorker" | "hungLedger" | "diverged" | "noLink" | "noFirstLink" | "unconnected";
 
 export interface NodeHealth {
   /** When each began. */

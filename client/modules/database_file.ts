@@ -37,7 +37,7 @@ async function readPart(call: CallRoute, { api, patienceMs }: DatabaseRequest, p
     body instanceof Uint8Array && body.length >= PART_HEAD_BYTES + PAGE_BYTES
       ? { height: Number(new DataView(body.buffer, body.byteOffset).getBigUint64(0, true)), pages: body.subarray(PART_HEAD_BYTES) }
       : undefined;
-  for (const endMs = performance.now() + patienceMs; ; ) {
+  for (const endMs = performance.now() + patienceMs; ;) {
     const answer = await call(databaseRouteOf(api), part, { read, bytesMax: PART_HEAD_BYTES + PART_PAGES * PAGE_BYTES });
     if (answer.ok || answer.failure.type !== "refused" || !answer.failure.canRetry || performance.now() >= endMs) return answer;
     const waitMs = Math.min(RETRY_MS, answer.failure.retryAfterMs ?? RETRY_MS);

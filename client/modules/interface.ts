@@ -166,8 +166,7 @@ export interface QueryOptions extends ProvenReadOptions {
 export type ReadResult<Value> = { readonly ok: true; readonly value: Value; readonly height: Height } | Failure;
 /** `header`: the certified header that names the state root. */
 export type ProofResult<Value> =
-  | { readonly ok: true; readonly value: Value; readonly height: Height; readonly header: BlockHeader }
-  | Failure;
+  { readonly ok: true; readonly value: Value; readonly height: Height; readonly header: BlockHeader } | Failure;
 
 export interface TablePage<T extends TableApi = TableApi> {
   readonly entries: readonly { readonly key: Values<T["key"]["fields"]>; readonly value: Values<T["value"]["fields"]> }[];

@@ -46,7 +46,7 @@ export async function findCold(session: Session, account: AccountId, options: Se
   const wanted = Math.floor((Math.max(connected.chain.genesis.validators.length, endpoints.length) - 1) / 3) + 1;
   const answers: ColdLeaves[] = [];
   const failures: Failure[] = [];
-  for (let asked = 0; answers.length < wanted && asked < endpoints.length; ) {
+  for (let asked = 0; answers.length < wanted && asked < endpoints.length;) {
     const round = endpoints.slice(asked, asked + wanted - answers.length);
     asked += round.length;
     const patienceMs = endpoints.length === 1 ? session.options.deadlineMs : PATIENCE_MS;

@@ -59,7 +59,7 @@ export const rent: ClientExtension<"rent", RentClient> = {
       },
       renew: async (of = {}, options = {}) => client.send([raw.operations.renew(await keyOf(of))], { sealed: false, ...options }),
       async *lapsed(options) {
-        for (let from = 1; from !== 0; ) {
+        for (let from = 1; from !== 0;) {
           const { accounts = [], next = 0 } = orThrow(await raw.lapsed({ from }, options), WHAT).value ?? {};
           yield accounts;
           from = next > from ? next : 0;

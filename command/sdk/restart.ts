@@ -61,7 +61,7 @@ const rest = (ms: number, signal?: AbortSignal): Promise<void> => sleep(ms, unde
 /** Repeats `start` while it fails because the node is down or behind. Once the signal aborts, it throws the last error. */
 export async function whenNodeIsUp<Value>(start: () => Promise<Value>, waiting: Waiting): Promise<Value> {
   const { log, signal = new AbortController().signal } = waiting;
-  for (let logged = ""; ; ) {
+  for (let logged = ""; ;) {
     try {
       return await start();
     } catch (error) {

@@ -43,14 +43,7 @@ export const AUCTION_LIMITS: AuctionLimits = {
  *  bid with this sequence came first. `superseded`: a higher sequence is known. `tooManyTries`: the builder has used up its checks at
  *  this height. `tooManyBuilders`: the height has reached its limit of builders. `full`: the bid cannot evict enough stored bids. */
 export type AuctionRefusal =
-  | "stale"
-  | "tooFar"
-  | "duplicate"
-  | "equalSequence"
-  | "superseded"
-  | "tooManyTries"
-  | "tooManyBuilders"
-  | "full";
+  "stale" | "tooFar" | "duplicate" | "equalSequence" | "superseded" | "tooManyTries" | "tooManyBuilders" | "full";
 
 export type OfferResult = "kept" | AuctionRefusal;
 

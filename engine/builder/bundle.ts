@@ -78,8 +78,7 @@ export interface OperationFailure {
 }
 
 export type Conflict =
-  | { readonly type: "bundle"; readonly id: BundleId }
-  | { readonly type: "transaction"; readonly hash: TransactionHash };
+  { readonly type: "bundle"; readonly id: BundleId } | { readonly type: "transaction"; readonly hash: TransactionHash };
 
 export type BundleStatus =
   /** Pending. `last` is why it was left out of the last block that it was considered for. */

@@ -48,8 +48,7 @@ export const BUNDLE_POOL_LIMITS: BundlePoolLimits = {
 };
 
 export type AddBundleResult =
-  | { readonly ok: true; readonly id: BundleId; readonly evicted: readonly BundleId[] }
-  | { readonly ok: false; readonly refusal: Refusal };
+  { readonly ok: true; readonly id: BundleId; readonly evicted: readonly BundleId[] } | { readonly ok: false; readonly refusal: Refusal };
 
 export interface BundlePool {
   add(contents: BundleContents): AddBundleResult;

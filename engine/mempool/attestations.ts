@@ -36,7 +36,7 @@ export class Attestations {
   /** The validators that follow the author in index order, until they and the author have more than a third of the weight. */
   checkersAfter(author: ValidatorIndex): readonly ValidatorIndex[] {
     const checkers: ValidatorIndex[] = [];
-    for (let weight = this.#weightOf(author); !this.#isEnough(weight); ) {
+    for (let weight = this.#weightOf(author); !this.#isEnough(weight);) {
       const next = ValidatorIndex.of((author + checkers.length + 1) % this.#weights.length);
       checkers.push(next);
       weight += this.#weightOf(next);

@@ -34,8 +34,7 @@ export interface PoolFees {
 }
 
 export type AddResult =
-  | { readonly ok: true; readonly evicted: readonly ParsedTransaction[] }
-  | { readonly ok: false; readonly refusal: Refusal };
+  { readonly ok: true; readonly evicted: readonly ParsedTransaction[] } | { readonly ok: false; readonly refusal: Refusal };
 
 export interface DroppedTransaction {
   readonly transaction: ParsedTransaction;

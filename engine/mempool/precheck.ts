@@ -55,7 +55,7 @@ export function prechecksOf({ values, height, refusals, claims, askedCount, hook
     if (prechecks.push(precheck) === askedCount) precheck.hookSignatureCount = hookSignatureCount;
   }
   for (const [position, refused] of refusals) (prechecks[position] as Precheck).refusals = refused;
-  for (let at = 0; at < claims.length; ) {
+  for (let at = 0; at < claims.length;) {
     const precheck = prechecks[claims[at++] as number] as Precheck;
     const claim = { group: claims[at++] as string, key: claims[at++] as string, rank: claims[at++] as number };
     if (precheck.claims === undefined) precheck.claims = [claim];

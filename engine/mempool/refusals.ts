@@ -4,14 +4,7 @@ import type { Refusal } from "../../types/application.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX, TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 
 export type PoolRefusalCode =
-  | "duplicate"
-  | "expired"
-  | "oversize"
-  | "nonceConflict"
-  | "senderLimit"
-  | "insufficientForFee"
-  | "poolFull"
-  | "evicted";
+  "duplicate" | "expired" | "oversize" | "nonceConflict" | "senderLimit" | "insufficientForFee" | "poolFull" | "evicted";
 
 /** Codes that apply only to sealed transactions, which are encrypted to the validators' threshold key inside a readable envelope. */
 export type SealedRefusalCode =

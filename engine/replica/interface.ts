@@ -179,8 +179,7 @@ export interface OrderedBlock {
 }
 
 type DirectMessage =
-  | SealingMessage
-  | Extract<Message, { readonly type: "proposal" | "headerRequest" | "barrierRequest" | "barrierResponse" }>;
+  SealingMessage | Extract<Message, { readonly type: "proposal" | "headerRequest" | "barrierRequest" | "barrierResponse" }>;
 export type ReplicaEffect =
   /** Sign with BLS, broadcast to all validators, then feed back as `signedVote`. */
   | ({ readonly type: "signVote"; readonly ballot: VotePayload; readonly isResend: boolean } & RemoteBallot)

@@ -40,8 +40,7 @@ export interface VotedBlock extends BlockName {
 }
 
 export type SignerChange =
-  | { readonly type: "position"; readonly position: SignerPosition }
-  | { readonly type: "record"; readonly record: SafetyRecord };
+  { readonly type: "position"; readonly position: SignerPosition } | { readonly type: "record"; readonly record: SafetyRecord };
 
 export type SignerInput =
   /** `node` is its position in `nodes`. A later connection has a higher number. The driver has checked its `hello` (RS21). */

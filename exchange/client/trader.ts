@@ -58,8 +58,7 @@ export interface TraderOptions extends SenderOptions, JoinSwitch {}
 
 /** The result of a whole transaction. */
 type Sent =
-  | Exclude<SendResult, Executed>
-  | { readonly type: "executed"; readonly result: Executed; readonly prove: ReportedTrade["prove"] };
+  Exclude<SendResult, Executed> | { readonly type: "executed"; readonly result: Executed; readonly prove: ReportedTrade["prove"] };
 
 interface Orders extends Joinable {
   readonly operations: readonly Operation[];

@@ -69,7 +69,7 @@ export class Archive implements Undoable {
   append(leaves: Uint8Array): void {
     assert(leaves.length <= this.room * LEAF_BYTES, "the caller has checked that the archive has room");
     this.#options.undo.saveAction(this, 0, this.length);
-    for (let at = 0; at < leaves.length; ) {
+    for (let at = 0; at < leaves.length;) {
       const index = this.length % PAGE_LEAVES;
       if (index === 0) this.#pages.push(newPage());
       const { content, tags } = this.#changeLastPage();
@@ -140,7 +140,7 @@ export class Archive implements Undoable {
   /** For queries: `count` leaves from a position on. Throws if the store has lost their page. */
   read(first: number, count: number): Uint8Array {
     const leaves = new Uint8Array(count * LEAF_BYTES);
-    for (let at = 0; at < leaves.length; ) {
+    for (let at = 0; at < leaves.length;) {
       const position = first + at / LEAF_BYTES;
       const start = (position % PAGE_LEAVES) * LEAF_BYTES;
       const part = contentOf(this.#pages[Math.floor(position / PAGE_LEAVES)] as Page).subarray(start, start + leaves.length - at);

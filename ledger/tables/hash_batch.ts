@@ -84,7 +84,7 @@ export class HashBatch {
   hashHeap(records: Uint32Array, nodes: Uint32Array): void {
     const halves = this.#middleBytes.subarray(0, records.byteLength / 2);
     this.#hasher.hashPairs(new Uint8Array(records.buffer), halves);
-    for (let below: Uint8Array = halves; below.length > 32; ) {
+    for (let below: Uint8Array = halves; below.length > 32;) {
       const level = new Uint8Array(nodes.buffer, below.length / 2, below.length / 2);
       this.#hasher.hashPairs(below, level);
       below = level;

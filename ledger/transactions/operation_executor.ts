@@ -106,7 +106,7 @@ export class OperationExecutor {
     if (this.#isLong(0) && !this.#long.hasPlan && this.#long.acceptFirstPlan(this.#reader.hash)) return allOk(count);
     const { router } = this.#dispatch.routing;
     let codes: number[] | undefined;
-    for (let index = 0, nextPart = secondPart; index < count; ) {
+    for (let index = 0, nextPart = secondPart; index < count;) {
       if (index === nextPart) nextPart = this.#parts.begin(index);
       const next = this.#endOf(index);
       const isLinked = this.#isLinked(next - 1);

@@ -23,8 +23,7 @@ export interface BundleRequest {
 
 /** `position` is the index of the rejected transaction; undefined if the bundle as a whole is rejected. */
 export type SubmitBundleResult =
-  | { readonly ok: true; readonly id: BundleId }
-  | { readonly ok: false; readonly refusal: Refusal; readonly position: number | undefined };
+  { readonly ok: true; readonly id: BundleId } | { readonly ok: false; readonly refusal: Refusal; readonly position: number | undefined };
 
 export interface BundleIngress {
   /** Never rejects. */

@@ -24,7 +24,7 @@ export function createClientRequests(parts: {
     if (!batches.takes(transactions)) return ingress.fromClient(transactions, connection);
     const request = clientRequestOf(admissionControl, connection);
     const results: Promise<BatchResults>[] = [];
-    for (let start = 0; start < transactions.length; ) {
+    for (let start = 0; start < transactions.length;) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));
       const batch = transactions.slice(start, batchEndOf(transactions, start));
       // Hashes are cached by array. If another thread has hashed the request, the slice gets its part, and nothing is hashed again.

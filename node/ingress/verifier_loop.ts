@@ -37,7 +37,7 @@ export async function runVerifier(createVerifier: (data: WorkerData, onOff: (rea
   const urgent = openRing(data.urgentMemory);
   const verifier = createVerifier(data, (reason) => parentPort?.postMessage(reason));
   parentPort.postMessage(WORKER_READY);
-  for (let wakeCount = 0; !ordinary.isStopped(); ) {
+  for (let wakeCount = 0; !ordinary.isStopped();) {
     const ring = urgent.dueSlot() === undefined ? ordinary : urgent;
     const slot = ring.dueSlot();
     if (slot === undefined) {

@@ -151,7 +151,7 @@ export function createVerifierPool(options: VerifierPoolOptions): VerifierPool {
   function collect(thread: Thread): void {
     for (const urgency of URGENCIES) {
       const lane = thread.lanes[urgency];
-      for (const finishedCount = lane.ring.finishedCount(); ((finishedCount - lane.collectedCount) | 0) > 0; ) {
+      for (const finishedCount = lane.ring.finishedCount(); ((finishedCount - lane.collectedCount) | 0) > 0;) {
         const batch = lane.batches.shift();
         if (batch === undefined) return onDeath(thread, "answered out of order");
         lane.collectedCount = (lane.collectedCount + 1) | 0;

@@ -59,7 +59,7 @@ export function createAwaitedBatches(options: {
     const wait = blockWaitOf(effect);
     if (wait === undefined) return ask(effect);
     const ahead = [...checking];
-    for (const endMs = nowMs() + wait.ms; nowMs() < endMs && ahead.some((batch) => checking.has(batch)); ) {
+    for (const endMs = nowMs() + wait.ms; nowMs() < endMs && ahead.some((batch) => checking.has(batch));) {
       await options.sleep(waitMsMax / LOOKS);
       if (wait.isNeedless()) return options.submit({ type: "requestFailed", requestId: effect.requestId, unhelpful: [] });
     }

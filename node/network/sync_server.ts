@@ -63,7 +63,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
   function* headersTo({ fromHeight, last }: Extract<SyncRequest, { type: "headers" }>): SlicedResponse {
     const certificate = last === undefined ? proofOf(fromHeight) : undefined;
     const found: BlockHeader[] = [];
-    for (let hash = last ?? certificate?.ballot.blockHash; hash !== undefined && found.length < PAGE_HEADERS_MAX; ) {
+    for (let hash = last ?? certificate?.ballot.blockHash; hash !== undefined && found.length < PAGE_HEADERS_MAX;) {
       const header = headerOf(hash, found.at(-1));
       if (header === undefined || header.height < fromHeight) break;
       found.push(header);
@@ -91,7 +91,7 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
     if (last < fromHeight) return undefined;
     let best = store.finality(fromHeight)?.certificate;
     const epoch = best?.ballot.epoch;
-    for (let [low, high] = [fromHeight + 1, last]; low <= high; ) {
+    for (let [low, high] = [fromHeight + 1, last]; low <= high;) {
       const middle = Math.floor((low + high) / 2);
       const certificate = store.finality(Height.of(middle))?.certificate;
       const isWithin = certificate !== undefined && certificate.ballot.height <= last && certificate.ballot.epoch === epoch;

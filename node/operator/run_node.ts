@@ -94,7 +94,7 @@ async function startWithFreeSpace(
   const { config, log, port, start } = given;
   const shutdown = new AbortController();
   void given.until.then(() => shutdown.abort());
-  for (let path = end.waitsForSpaceOf; path !== undefined && !shutdown.signal.aborted; ) {
+  for (let path = end.waitsForSpaceOf; path !== undefined && !shutdown.signal.aborted;) {
     await waitForFreeSpace({ path, dataDirectory: config.dataDirectory, rpc: { ...config.rpc, port }, log, signal: shutdown.signal });
     if (shutdown.signal.aborted) return undefined;
     log.info("the disk has free space again: starting from the store");

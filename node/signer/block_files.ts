@@ -136,7 +136,7 @@ function readFiles({ files, directory, token }: BlocksPlace): readonly ReadFile[
 function framesOf(file: Uint8Array, token: string): Omit<ReadFile, "path"> {
   const blocks: VotedBlock[] = [];
   let last = 0;
-  for (let at = 0; at + HEADER_BYTES <= file.length && bytesEqual(file.subarray(at, at + MAGIC.length), MAGIC); ) {
+  for (let at = 0; at + HEADER_BYTES <= file.length && bytesEqual(file.subarray(at, at + MAGIC.length), MAGIC);) {
     const header = file.subarray(at, at + HEADER_BYTES);
     const numbers = new DataView(header.buffer, header.byteOffset);
     const field = (index: number): number => Number(numbers.getBigUint64(CHECKED_FROM + 8 * index, true));

@@ -164,7 +164,7 @@ export class Channel {
   }
 
   #onData(bytes: Uint8Array): void {
-    for (let at = 0; !this.#isClosed && at < bytes.length; ) {
+    for (let at = 0; !this.#isClosed && at < bytes.length;) {
       const missing = LENGTH_BYTES + (lengthOf(this.#frame.bytes) ?? 0) - this.#frame.bytes.length;
       this.#frame.append(bytes.subarray(at, at + missing));
       at += missing;

@@ -23,9 +23,7 @@ export type NamedCall = readonly [name: string, input: readonly unknown[]];
 type Interceptor = (call: NamedCall, block: () => unknown) => unknown;
 
 export type CallMessage =
-  | Call
-  | { readonly type: "response"; readonly id: number; readonly response: Response }
-  | { readonly type: "abort"; readonly id: number };
+  Call | { readonly type: "response"; readonly id: number; readonly response: Response } | { readonly type: "abort"; readonly id: number };
 
 /** Carries the responses to blocking calls, one at a time, past the messages that wait in the port. */
 export interface BlockingEnd {

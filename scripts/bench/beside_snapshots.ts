@@ -110,7 +110,7 @@ export async function benchFinality(cluster: LoadedCluster, seconds: number) {
   });
   const [ofReader, ofNewcomer] = [createLoads(cluster, note), createLoads(cluster, note)];
   note();
-  for (let turn = 0, endMs = performance.now() + seconds * 1_000; performance.now() < endMs; ) {
+  for (let turn = 0, endMs = performance.now() + seconds * 1_000; performance.now() < endMs;) {
     await sleep(REST_MS);
     const { commonHeightsApart } = HEIGHT_DISTANCES;
     const heightsLeft = commonHeightsApart - ((await statusOf(cluster.urls[0] ?? "")).executedHeight % commonHeightsApart);

@@ -70,7 +70,7 @@ function* take(keygen: Keygen, block: Parameters<Keygen["apply"]>[0]): Pieces<un
 function timeSteps(pieces: Pieces<unknown>): number[] {
   const steps = withPauses(pieces);
   const times: number[] = [];
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const before = process.threadCpuUsage();
     isDone = steps.next().done === true;
     const { user, system } = process.threadCpuUsage(before);

@@ -108,7 +108,7 @@ async function* stretches(
   monitor.resetMeasures();
   let before = { atMs: startMs, transactions: monitor.agreement.transactions, finality: monitor.finality };
   output.say(rowOf(["s", "height", "tx/s", "p50 ms", "p99 ms", "steps", "all MB", ...FILE_KINDS, "memory MB"]));
-  for (let due = 0; due < seconds; ) {
+  for (let due = 0; due < seconds;) {
     due = Math.min(seconds, due + everySeconds);
     await watchUntil(startMs + 1_000 * due);
     const { statuses, atMs } = await monitor.sample();

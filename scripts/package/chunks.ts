@@ -27,7 +27,7 @@ export function chunksOf(modules: readonly GraphModule[]): readonly (readonly st
   const chunks = new Set(groupByRoots(modules));
   const shared = () => [...chunks].filter(({ modules: [first] }) => first?.isAlone === false);
   // A merge gives chunks more roots, which makes other merges cheaper.
-  for (let count = Infinity; chunks.size < 0.98 * count; ) {
+  for (let count = Infinity; chunks.size < 0.98 * count;) {
     count = chunks.size;
     const candidates = new Set(shared().sort((left, right) => left.bytes - right.bytes));
     for (const chunk of candidates) {

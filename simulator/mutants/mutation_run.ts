@@ -79,7 +79,7 @@ export function createMutationRun(modules: readonly SimulatedModule[]): Mutation
     const hasOwnCases = module !== undefined && (module.mutationCase !== undefined || declaredOf([module]).length > 0);
     const anywhere = BEGINNINGS[mutant.class] ?? 0;
     let isAlone = mutant.scenario !== undefined;
-    for (let from: MutationOrder["from"] = mutant.scenario ?? anywhere; ; ) {
+    for (let from: MutationOrder["from"] = mutant.scenario ?? anywhere; ;) {
       const count = isAlone ? 1 : Number.MAX_SAFE_INTEGER;
       const source = hasOwnCases && !isAlone ? mutant.class : undefined;
       const order: MutationOrder = { source, mutant, from, count, seconds: seconds - spent };

@@ -12,9 +12,7 @@ export interface MutantOptions {
 }
 
 export type ParsedMutantOptions =
-  | { readonly type: "help" }
-  | { readonly type: "list" }
-  | { readonly type: "run"; readonly options: MutantOptions };
+  { readonly type: "help" } | { readonly type: "list" } | { readonly type: "run"; readonly options: MutantOptions };
 
 const SECONDS_DEFAULT = 120;
 const SECONDS_MAX = 86_400;

@@ -84,7 +84,7 @@ async function shrink<Step>(
 ): Promise<Attempt<Step>> {
   const isAsBad = ({ isViolation, score }: Evaluation): boolean => isViolation && score >= SCORE_KEPT * found.score;
   let { plan } = found;
-  for (let before: readonly Step[] | undefined; before !== plan; ) {
+  for (let before: readonly Step[] | undefined; before !== plan;) {
     before = plan;
     for (let at = plan.length - 1; at >= 0; at--) {
       const shorter = plan.toSpliced(at, 1);

@@ -92,7 +92,7 @@ const scoreOf = ({ scenario, severity }: Attempt): number =>
 function simplify(worst: Attempt, { attempt, isOver }: { attempt(scenario: Scenario): Attempt; isOver(): boolean }): Attempt {
   const isAsBad = ({ severity, result }: Attempt): boolean =>
     severity >= SEVERITY_KEPT * worst.severity && result.violation?.invariant === worst.result.violation?.invariant;
-  for (let simplest = worst; ; ) {
+  for (let simplest = worst; ;) {
     const key = JSON.stringify(simplest.scenario);
     const simpler = simplerAttacks(simplest.scenario).find((each) => JSON.stringify(each) !== key && !isOver() && isAsBad(attempt(each)));
     if (simpler === undefined) return simplest;

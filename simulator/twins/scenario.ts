@@ -58,8 +58,7 @@ export const ROUNDS_MAX = 64;
 const BOUNDARY_VALIDATORS_MAX = VALIDATORS_MAX - 1;
 
 export type ParsedScenario =
-  | { readonly ok: true; readonly scenario: TwinsScenario }
-  | { readonly ok: false; readonly mistakes: readonly string[] };
+  { readonly ok: true; readonly scenario: TwinsScenario } | { readonly ok: false; readonly mistakes: readonly string[] };
 
 /** Reads decoded JSON or YAML. */
 export function parseTwinsScenario(value: unknown): ParsedScenario {

@@ -96,7 +96,7 @@ class GroupReader {
   readGroup(into: Pick<PageWriter, "add">): void {
     const bytes = this.#bytes;
     let at = this.#at;
-    for (let place = -1; at < bytes.length && bytes[at] !== 0; ) {
+    for (let place = -1; at < bytes.length && bytes[at] !== 0;) {
       for (let unit = 1, byte = 128; byte >= 128; unit *= 128) {
         byte = bytes[at++] as number;
         place += (byte & 127) * unit;

@@ -94,7 +94,7 @@ export class HistoryRuns {
     const keyBytes = fromHex(account.slice(0, 8 * KEY_WORDS));
     const found: number[] = [];
     for (const { run, first } of this.#runs) {
-      for (let end = below; first < end && found.length < count; ) {
+      for (let end = below; first < end && found.length < count;) {
         const page = this.#statements.pageBefore.get(run, keyBytes, end);
         const places = page === undefined ? [] : placesIn(page.entries as Uint8Array, key).filter((place) => place < end);
         found.push(...places.slice(found.length - count).reverse());
@@ -128,7 +128,7 @@ export class HistoryRuns {
     const run = this.#nextRun++;
     let pageCount = 0;
     try {
-      for (let isComplete = false; !isComplete; ) {
+      for (let isComplete = false; !isComplete;) {
         if (pageCount > 0) yield;
         inTransaction(this.#database, () => {
           for (let left = CHUNK_PAGES; left > 0; left--, pageCount++) {

@@ -47,7 +47,7 @@ export class FinalityLog {
     const [first] = entries;
     if (first !== undefined && this.#start.height === Height.ZERO)
       this.#start = { segment: this.#log.end.segment, height: first.entry.height };
-    for (let start = 0; start < entries.length; ) {
+    for (let start = 0; start < entries.length;) {
       if (this.#freeEntries === 0) this.#log.rotate();
       const batch = entries.slice(start, start + this.#freeEntries);
       this.#log.append(batch.map((entry) => [encodeFinality(entry)]));

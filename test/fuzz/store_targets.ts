@@ -134,7 +134,7 @@ async function readStore(disk: FaultyDisk, options: { readonly verify?: "all" })
 /** The frames that a file begins with, and the bytes behind them. */
 function framesOf(file: Uint8Array): { readonly frames: readonly Frame[]; readonly rest: Uint8Array } {
   const frames: Frame[] = [];
-  for (let rest = file; ; ) {
+  for (let rest = file; ;) {
     const frame = decodeFrame(rest.subarray(0, FRAME_HEADER_BYTES + (frameHead(rest)?.payloadLength ?? 0)));
     if (typeof frame === "string") return { frames, rest };
     frames.push(frame);

@@ -121,7 +121,7 @@ async function checkHistory(
   assert(payee !== undefined, "the network has funded accounts");
   const rpc = createRpc({ baseUrl, deadlineMs: 10_000 });
   const pages: HistoryTransaction[] = [];
-  for (let before: string | undefined, isWhole = false; !isWhole; ) {
+  for (let before: string | undefined, isWhole = false; !isWhole;) {
     const page = await rpc.history({ account: payee, before, count: 7 });
     assert(page.ok, "the node keeps a history");
     if (page.value.toHeight < height) {

@@ -7,7 +7,7 @@ import { JOBS_AHEAD_MAX, JobThreads, serveJobs, workersThatPay } from "../../sim
 
 function square(index) {
   // Some time must pass, or no worker pays.
-  for (const startedMs = performance.now(); index === 0 && performance.now() < startedMs + 2; );
+  for (const startedMs = performance.now(); index === 0 && performance.now() < startedMs + 2;);
   return index * index;
 }
 

@@ -19,7 +19,7 @@ t.test("SIM12: a worker gives the results of the main thread, for a scenario tha
   t.teardown(() => jobs.close());
   await jobs.take();
   await jobs.take();
-  for (const signal = AbortSignal.timeout(300_000); jobs.done < 6; ) await sleep(20, undefined, { signal });
+  for (const signal = AbortSignal.timeout(300_000); jobs.done < 6;) await sleep(20, undefined, { signal });
   t.equal(jobs.threads, 2);
   const [passed, failed] = [await jobs.take(), await jobs.take()];
   t.strictSame([passed.result, failed.result], [runCase(plan, 2), runCase(plan, 3)]);

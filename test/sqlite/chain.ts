@@ -5,7 +5,7 @@ import { sqlite } from "../../scripts/entries/sqlite.ts";
 
 /** A test chain executes its blocks again at an upgrade, so every action stays here. */
 const actions = [];
-let outcome;
+let outcome: { value?: unknown; error?: unknown };
 
 const perform = (number, context) => {
   outcome = {};

@@ -81,7 +81,7 @@ export function compareLedgers(seed, statements, seen = { outcomes: {}, function
   const plain = open();
   const history = [];
   const digest = createHash("sha256");
-  for (let count = 0; count < statements; ) {
+  for (let count = 0; count < statements;) {
     const calls = callsOf(random);
     const block = blockOf(plain, [transactionOf(plain, calls)]);
     history.push({ block, state: stateOf(plain, block) });

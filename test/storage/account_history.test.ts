@@ -48,7 +48,7 @@ function expected(account: AccountId, to: number): TransactionLocation[] {
 
 function pagesOf(history: AccountHistory, account: AccountId, count: number): TransactionLocation[] {
   const found: TransactionLocation[] = [];
-  for (let page = history.find(account, { before: undefined, count }); page.length > 0; ) {
+  for (let page = history.find(account, { before: undefined, count }); page.length > 0;) {
     found.push(...page);
     page = history.find(account, { before: page.at(-1), count });
   }

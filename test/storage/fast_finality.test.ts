@@ -115,7 +115,7 @@ t.test("FF6: a crash at every write, the last acknowledged proof and the evidenc
       });
       await store.save({ ...EMPTY, evidence: [evidenceOf(0)] });
       writesLeft = crashAt;
-      for (saved = 0; saved < 5 && (await Promise.allSettled([store.save(saveOf(saved + 1))]))[0].status === "fulfilled"; ) saved++;
+      for (saved = 0; saved < 5 && (await Promise.allSettled([store.save(saveOf(saved + 1))]))[0].status === "fulfilled";) saved++;
       const found = disk.crash(mode);
       await Promise.allSettled([store.close()]);
       const again = await open(found);

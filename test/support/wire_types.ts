@@ -65,8 +65,7 @@ import { keygenMessages, signedKeygenMessages } from "./keygen_arbitraries.ts";
 import * as sealed from "./sealed_arbitraries.ts";
 
 export type AnyDecoded =
-  | { readonly ok: true; readonly value: unknown }
-  | { readonly ok: false; readonly reason: DecodeFailure | "unknownType" };
+  { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly reason: DecodeFailure | "unknownType" };
 
 export interface Encoded {
   readonly value: unknown;

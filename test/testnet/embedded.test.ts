@@ -33,7 +33,7 @@ function sealstone(...words: readonly string[]): Promise<Ended> {
 async function untilStuck(url: string): Promise<void> {
   const look = async () =>
     (await (await fetch(`${url}/v1/status`)).json()) as { readonly height: number; readonly whyNotFinal: string | null };
-  for (let before = await look(), isStuck = false; !isStuck; ) {
+  for (let before = await look(), isStuck = false; !isStuck;) {
     await pause(500);
     const now = await look();
     isStuck = now.height === before.height && before.whyNotFinal !== null && now.whyNotFinal !== null;

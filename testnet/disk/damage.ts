@@ -73,7 +73,7 @@ function readJournal(directory: string): Journal {
   const path = join(directory, segmentName("journal", segment ?? 0));
   const bytes = segment === undefined ? new Uint8Array(0) : readFileSync(path);
   const saves: Save[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const head = frameHead(bytes.subarray(offset, offset + FRAME_HEADER_BYTES));
     const end = head === undefined ? Number.POSITIVE_INFINITY : offset + FRAME_HEADER_BYTES + head.payloadLength;
     if (end > bytes.length) break;

@@ -143,7 +143,7 @@ export function readValue<Value>(result: ReadResult<Value>): Value {
 /** The events of blocks from this time on, the oldest first. */
 export async function eventsSince<F extends Fields>(read: EventMethod<F>, fromMs: number): Promise<EventPage<F>["events"]> {
   const events: EventPage<F>["events"][number][] = [];
-  for (let before: string | undefined, hasMore = true; hasMore; ) {
+  for (let before: string | undefined, hasMore = true; hasMore;) {
     const page = readValue(await read({ before, count: 100 }));
     events.push(...page.events.filter(({ timeMs }) => timeMs >= fromMs));
     before = page.next;

@@ -76,7 +76,7 @@ export function listAroundViolations(directory: string): readonly string[] {
   const names = marked.length === 0 ? [] : [...listFiles(directory, RETIRED_ENDING), ...listTraceFiles(directory)].map(({ name }) => name);
   const nearest = (side: readonly string[]): readonly string[] => {
     const taken: string[] = [];
-    for (let bytes = 0; bytes < AROUND_BYTES && taken.length < side.length; ) {
+    for (let bytes = 0; bytes < AROUND_BYTES && taken.length < side.length;) {
       taken.push(side[taken.length] as string);
       bytes += statSync(join(directory, taken.at(-1) as string)).size;
     }

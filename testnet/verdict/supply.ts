@@ -71,7 +71,7 @@ export async function checkSupply(options: SupplyOptions): Promise<Check> {
 }
 
 async function* accountsOf(options: SupplyOptions, sources: Sources): AsyncGenerator<AccountRecord> {
-  for (let key: AccountKey | undefined = FIRST_KEY; key !== undefined; ) {
+  for (let key: AccountKey | undefined = FIRST_KEY; key !== undefined;) {
     const found = await firstFrom(key, options, sources);
     if (found === undefined) return;
     yield found;

@@ -85,7 +85,7 @@ function moveLaterFields(encoded: Uint8Array, form: HeaderForm, byBytes: number)
 
 function joinNeighbours(pieces: readonly Uint8Array[]): readonly Uint8Array[] {
   const joined: Uint8Array[] = [];
-  for (let next = 0; next < pieces.length; ) {
+  for (let next = 0; next < pieces.length;) {
     const { buffer, byteOffset, length } = pieces[next++] as Uint8Array;
     let end = byteOffset + length;
     for (let piece = pieces[next]; piece?.byteOffset === end && piece.buffer === buffer; piece = pieces[++next]) end += piece.length;

@@ -69,7 +69,7 @@ export class UnfinishedBodies {
     // Parts are copied: each has a cost of its own, however short it is, and may pin a larger buffer.
     const add = (part: Uint8Array): void => {
       if (length + part.length > lengthMax) return end("tooLarge");
-      for (let rest = part; rest.length > 0 && !body.isEnded; ) {
+      for (let rest = part; rest.length > 0 && !body.isEnded;) {
         if (length === held.bytes) this.#grow(held, { wanted: Math.max(rest.length, length), most: lengthMax - length });
         const block = held.blocks.at(-1) as Uint8Array;
         const piece = rest.subarray(0, held.bytes - length);

@@ -74,7 +74,7 @@ export interface LinkRecord {
 /** Undefined if the message ends within a record, or has more than `countMax`. */
 export function recordsIn(message: DataView, countMax: number): readonly LinkRecord[] | undefined {
   const records: LinkRecord[] = [];
-  for (let at = 0; at < message.byteLength; ) {
+  for (let at = 0; at < message.byteLength;) {
     const start = at + RECORD_HEAD_BYTES;
     if (start > message.byteLength || records.length === countMax) return undefined;
     const head = message.getUint32(at, true);

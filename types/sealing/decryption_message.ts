@@ -74,8 +74,7 @@ export type DecryptionMessage = SharesMessage | SeedsMessage | OpeningRequest | 
 export type SealingMessage = DecryptionMessage | { readonly type: "list"; readonly list: InclusionList };
 
 export type DecodedSealingMessage =
-  | { readonly ok: true; readonly message: SealingMessage }
-  | { readonly ok: false; readonly reason: DecodeFailure | "unknownType" };
+  { readonly ok: true; readonly message: SealingMessage } | { readonly ok: false; readonly reason: DecodeFailure | "unknownType" };
 
 /** A frame's type byte and the message's kind byte precede the encoding. */
 const MESSAGE_BYTES_MAX = FRAME_BYTES_MAX - 2;

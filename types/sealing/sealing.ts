@@ -40,8 +40,7 @@ export interface ProvenShare extends Share {
 /** The outcome of opening a sealed transaction. A seed is self-verifying: it reproduces U. Otherwise t proven shares show that no seed
  *  exists, because the ciphertext was deliberately malformed. */
 export type DecryptionResult =
-  | { readonly type: "seed"; readonly seed: Uint8Array }
-  | { readonly type: "failed"; readonly shares: readonly ProvenShare[] };
+  { readonly type: "seed"; readonly seed: Uint8Array } | { readonly type: "failed"; readonly shares: readonly ProvenShare[] };
 
 /** SP15: the search for the seed of one sealed part, which may run on another thread: a claimed seed is checked, or shares are combined
  *  and the result is checked. */

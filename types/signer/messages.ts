@@ -87,8 +87,7 @@ export type SignRefusal = (typeof SIGN_REFUSALS)[number];
 export type SignResult = { readonly ok: true; readonly signature: Uint8Array } | { readonly ok: false; readonly refusal: SignRefusal };
 
 export type ChainProof =
-  | { readonly type: "certificate"; readonly certificate: Certificate }
-  | { readonly type: "boundary"; readonly proof: BoundaryProof };
+  { readonly type: "certificate"; readonly certificate: Certificate } | { readonly type: "boundary"; readonly proof: BoundaryProof };
 
 /** RS19: a block, as the vote that carried it names it. */
 export type BlockName = Omit<VotePayload, "kind">;

@@ -30,7 +30,7 @@ export function* shownOperations(
   slots: Pick<readonly Operation[], "length" | "at">,
   apis: readonly ModuleApi[] | undefined,
 ): Generator<ShownOperation> {
-  for (let position = 0; position < slots.length; ) {
+  for (let position = 0; position < slots.length;) {
     const run = [slots.at(position) as Operation];
     const { kind, flags } = run[0] as Operation;
     const isLong = apis !== undefined && isLongKind(kind);

@@ -49,7 +49,7 @@ function boundsOf(list: Uint8Array): readonly number[] | undefined {
 function cut(list: Uint8Array, bounds: readonly number[]): readonly Uint8Array[] {
   const transactions: Uint8Array[] = [];
   const at = (index: number): number => bounds[index] as number;
-  for (let next = 0; next + 1 < bounds.length; ) {
+  for (let next = 0; next + 1 < bounds.length;) {
     const start = at(next);
     let end = next + 1;
     while (end + 1 < bounds.length && at(end + 1) - start <= SLAB_BYTES) end++;

@@ -15,8 +15,7 @@ export interface BarrierResponse extends BarrierRequest {
 }
 
 export type BarrierMessage =
-  | ({ readonly type: "barrierRequest" } & BarrierRequest)
-  | ({ readonly type: "barrierResponse" } & BarrierResponse);
+  ({ readonly type: "barrierRequest" } & BarrierRequest) | ({ readonly type: "barrierResponse" } & BarrierResponse);
 
 export const barrierRequestCodec: Codec<BarrierRequest> = defineCodec({
   name: "BarrierRequest",

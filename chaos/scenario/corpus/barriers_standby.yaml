@@ -13,7 +13,15 @@ signers:
   faults:
     - { type: splitBrain, validator: 0, at: 1s }
 faults:
-  - { type: drop, from: [0, 1, 2, 3, 4], to: [0, 1], chance: 100%, kinds: [proposal, vote, commit, timeout, certificate, response], at: 1s, for: 6s }
+  - {
+      type: drop,
+      from: [0, 1, 2, 3, 4],
+      to: [0, 1],
+      chance: 100%,
+      kinds: [proposal, vote, commit, timeout, certificate, response],
+      at: 1s,
+      for: 6s,
+    }
 byzantine:
   - { validator: 3, strategy: falseHeights }
 phases: { faultsMs: 8s }

@@ -47,7 +47,7 @@ export function soakScenario(options: SoakOptions): Scenario {
  *  only once, such as a burst or a change of members. */
 export function roundsOf({ scenarios, lastsMs }: Pick<SoakOptions, "scenarios" | "lastsMs">): readonly Round[] {
   const rounds: Round[] = [];
-  for (let atMs = 0; ; ) {
+  for (let atMs = 0; ;) {
     const next = scenarios[rounds.length % scenarios.length];
     if (next === undefined || atMs + next.phases.faultsMs > lastsMs) return rounds;
     rounds.push({ scenario: next, atMs });
@@ -64,7 +64,7 @@ function drawnScenario({ lastsMs, seed, validators }: SoakOptions): Scenario {
   }).build();
   const stream = createStream(seed, "soak");
   const faults: Fault[] = [];
-  for (let atMs = QUIET_MS; ; ) {
+  for (let atMs = QUIET_MS; ;) {
     const episode = sampleEpisode(stream, validators);
     // The last episode must end within the run.
     if (atMs + episode.lastsMs > lastsMs) return { ...plain, faults };

@@ -138,7 +138,7 @@ function carry(limbs: Int32Array, amount: number): number {
 
 /** Reduces to the value from 0 to p − 1. */
 function reduce(limbs: Int32Array): void {
-  for (let above = carry(limbs, 0); above !== 0; ) above = carry(limbs, WRAP * above);
+  for (let above = carry(limbs, 0); above !== 0;) above = carry(limbs, WRAP * above);
   // The value is below 2^255 now. It is at least p exactly if adding 19 overflows, and then the rest is the value minus p.
   if (carry(limbs, WRAP) === 0) carry(limbs, -WRAP);
 }

@@ -45,7 +45,7 @@ function bitsAt(scalar: Uint8Array, first: number, count: number): number {
 /** scalar = Σ digits[i]·2^i, where each digit is zero or odd from −15 to 15, and the last is not zero. */
 function sparseDigitsOf(scalar: Uint8Array): number[] {
   const digits: number[] = [];
-  for (let bit = 0, carry = 0; bit <= SCALAR_BITS; ) {
+  for (let bit = 0, carry = 0; bit <= SCALAR_BITS;) {
     const window = bitsAt(scalar, bit, SPARSE_BITS) + carry;
     if ((window & 1) === 0) {
       bit++;

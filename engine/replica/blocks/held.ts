@@ -26,7 +26,7 @@ export function isBranchKnown(
   }: Context,
   tip: BlockHash,
 ): boolean {
-  for (let hash = tip; hash !== final.blockHash; ) {
+  for (let hash = tip; hash !== final.blockHash;) {
     const header = bodies.get(hash)?.proposal.header;
     if (header === undefined || header.height <= final.height) return false;
     hash = header.parentHash;

@@ -91,7 +91,7 @@ export function createPendingWork(sources: Sources): PendingWork {
   let requestedHeight: Height | undefined;
 
   function* bodiesDown(from: BlockHash | undefined, isEnd: (body: Body) => boolean): Generator<Body> {
-    for (let blockHash = from; blockHash !== undefined; ) {
+    for (let blockHash = from; blockHash !== undefined;) {
       const body = bodies.get(blockHash);
       if (body === undefined || isEnd(body)) return;
       yield body;

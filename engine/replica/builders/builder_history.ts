@@ -101,7 +101,7 @@ export function createBuilderHistory(options: {
     },
     promised(account, { parentHash, executedHeight }) {
       let sum = 0n;
-      for (let hash = parentHash; ; ) {
+      for (let hash = parentHash; ;) {
         const node = nodes.get(hash);
         // Nothing is known at and below the base.
         if (node === undefined) return hash === base.blockHash && base.height <= executedHeight ? sum : undefined;

@@ -131,7 +131,7 @@ function unprocessedFrom(context: Context, tipHash: BlockHash, blocks: readonly 
 /** The bid hashes of the blocks from `tipHash` down to the executed head, which is left out. */
 function bidHashesFrom(context: Context, tipHash: BlockHash): readonly BidHash[] {
   const bids: BidHash[] = [];
-  for (let hash = tipHash; hash !== context.blocks.execution.final.blockHash; ) {
+  for (let hash = tipHash; hash !== context.blocks.execution.final.blockHash;) {
     const header = context.blocks.bodies.get(hash)?.proposal.header;
     if (header === undefined) return bids;
     bids.push(header.bidHash);

@@ -157,7 +157,7 @@ export function createSolvency(
   }
 
   const earlier: (readonly Pooled[])[] = [block.lane];
-  for (let hash = block.parentHash; hash !== context.blocks.execution.final.blockHash; ) {
+  for (let hash = block.parentHash; hash !== context.blocks.execution.final.blockHash;) {
     const body = context.blocks.bodies.get(hash);
     if (body === undefined || body.state === "incomplete") isAllRead = false;
     if (body === undefined) break;

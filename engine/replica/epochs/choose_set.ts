@@ -81,7 +81,7 @@ function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): r
     for (const change of changes) waiting.delete(change);
     return true;
   }
-  for (let count = Number.POSITIVE_INFINITY; waiting.size < count; ) {
+  for (let count = Number.POSITIVE_INFINITY; waiting.size < count;) {
     count = waiting.size;
     for (const change of waiting) take(change);
     // A set that may neither grow nor shrink takes the successor in the same step.

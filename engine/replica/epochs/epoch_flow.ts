@@ -125,7 +125,7 @@ export function acceptBoundary(context: Context, proof: BoundaryProof, peer: Pee
   assert(certificate.ballot.blockHash === hashHeader(provenHeaderOf(proof)), "the parts of the proof belong together");
   const chain: HashedHeader[] = [{ blockHash: hashHeader(closing), header: closing }];
   // What consensus holds needs not be fetched again.
-  for (let hash = closing.parentHash; ; ) {
+  for (let hash = closing.parentHash; ;) {
     const header = blocks.bodies.get(hash)?.proposal.header;
     if (header === undefined || header.height <= finalHeadOf(context).height) break;
     chain.push({ blockHash: hash, header });

@@ -61,7 +61,7 @@ function summaryOf(application: Application, last: LedgerSummary | undefined): L
 function changesIn(application: Application): LedgerSummary["changes"] {
   const latest = application.query("changesAt", application.height);
   let fromHeight = 0;
-  for (let high: number = application.height; fromHeight < high; ) {
+  for (let high: number = application.height; fromHeight < high;) {
     const middle = Math.floor((fromHeight + high) / 2);
     if (application.query("changesAt", Height.of(middle)) === latest) high = middle;
     else fromHeight = middle + 1;

@@ -83,7 +83,7 @@ export function createLanes(options: {
     const last = executedHashes.at(-1);
     // The window counts from the parent, not from the final head, so that all validators see the same one.
     const floor = (nodes.get(parentHash)?.height ?? 0) - SEALED_EXPIRY_HEIGHTS_MAX;
-    for (let hash = parentHash; hash !== last; ) {
+    for (let hash = parentHash; hash !== last;) {
       const node = nodes.get(hash);
       if (node === undefined || node.height <= floor) break;
       if (node.ids.has(id)) return true;

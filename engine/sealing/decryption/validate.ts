@@ -12,9 +12,7 @@ interface Subject {
 
 /** `seed` means that the shares of a claimed failure do combine to a seed. */
 export type FailureVerdict =
-  | { readonly type: "failed" }
-  | { readonly type: "unproven" }
-  | { readonly type: "seed"; readonly seed: Uint8Array };
+  { readonly type: "failed" } | { readonly type: "unproven" } | { readonly type: "seed"; readonly seed: Uint8Array };
 
 export function isSeedRight({ suite, key, item, seed }: Subject & { readonly seed: Uint8Array }): boolean {
   return suite.isSeedOf({ publicKey: key.publicKey, label: item.label, sealed: item.sealed, seed });

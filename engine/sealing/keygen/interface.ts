@@ -182,9 +182,7 @@ export interface Sharing {
 
 /** `absent` lists the new validators that caused the failure, by their indices in the next set; it is empty for any other cause. */
 export type HandoverOutcome =
-  | { readonly type: "working" }
-  | { readonly type: "settled" }
-  | { readonly type: "failed"; readonly absent: readonly ValidatorIndex[] };
+  { readonly type: "working" } | { readonly type: "settled" } | { readonly type: "failed"; readonly absent: readonly ValidatorIndex[] };
 
 /** The operations on the sealing key that an epoch change needs (E17 to E19). */
 export interface Custody extends Pick<Keygen, "restore" | "restoreInPieces"> {

@@ -29,7 +29,7 @@ export async function* followDepth(
   const { depth = 20, signal } = options;
   if (!Number.isInteger(depth) || depth < 1 || depth > BOOK_DEPTH_MAX)
     throw inputError(`\`depth\` must be a whole number from 1 to ${BOOK_DEPTH_MAX}, not ${show(depth)}.`);
-  for (let info = await context.market(name); signal?.aborted !== true; ) {
+  for (let info = await context.market(name); signal?.aborted !== true;) {
     const replaced = new AbortController();
     const { market } = info;
     let timer: ReturnType<typeof setInterval> | undefined;
@@ -67,7 +67,7 @@ async function* followMarket(
     shown = { height: book.height, levels };
     yield bookViewOf(info, book);
   }
-  for (let refusals = 0; !signal.aborted; ) {
+  for (let refusals = 0; !signal.aborted;) {
     const copy = new BookCopy(await readMarkets(client, (rpc) => rpc.book({ market, depth: BOOK_DEPTH_MAX })), BOOK_DEPTH_MAX);
     yield* report(copy.top(depth) as BookAnswer);
     const startMs = Date.now();

@@ -63,7 +63,7 @@ export async function* runIceberg(context: MarketsContext, request: IcebergReque
     averagePrice: sums.lots === 0 ? undefined : formatPrice(market, sums.ticks / sums.lots),
     fee: formatGrains(market.quote, sums.fee),
   });
-  for (let id = 0; sums.lots < lots; ) {
+  for (let id = 0; sums.lots < lots;) {
     if (signal?.aborted === true) return yield progressOf(id, "cancelled");
     const lotsAfter = sums.lots + sliceOf(lots - sums.lots);
     const placed = await place(side, { ...order, size: formatSize(market, lotsAfter - sums.lots) });

@@ -68,7 +68,7 @@ export async function readCandles(
 async function readParts({ client }: Context, { market }: Listed, period: Readonly<Record<"minutes" | "startMs" | "endMs", number>>) {
   const [span, minutes] = SPANS.find(([, each]) => period.minutes % each === 0) as (typeof SPANS)[number];
   const parts: Candle[] = [];
-  for (let beforeMs = period.endMs; ; ) {
+  for (let beforeMs = period.endMs; ;) {
     const count = Math.min(CANDLES_MAX, Math.ceil((beforeMs - period.startMs) / (minutes * MINUTE_MS)) + 1);
     const page = await readMarkets(client, (rpc) => rpc.candles({ market, span, count, beforeMs }));
     parts.unshift(...page);

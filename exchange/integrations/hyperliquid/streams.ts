@@ -73,7 +73,7 @@ export const streamOf = (context: Context, subscription: unknown): Stream =>
 function ofCoin({ listing }: Context, request: { readonly coin: string }, streamIn: (market: Listed) => Stream): Stream {
   const first = listing.ofCoin(request.coin);
   return async (subscriber) => {
-    for (let market = first; !subscriber.signal.aborted; ) {
+    for (let market = first; !subscriber.signal.aborted;) {
       const replaced = new AbortController();
       const timer = setInterval(() => {
         const traded = listing.tradedAs(market.asset);

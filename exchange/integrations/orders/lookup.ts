@@ -219,7 +219,7 @@ export class Lookup {
 
   /** Whether the last fill of a trigger's order has left no position. */
   async #hasClosed({ account, market, firedId }: KnownOrder, { timeMs: toMs, placedMs: fromMs }: OrderStatus): Promise<boolean> {
-    for (let before: string | undefined; ; ) {
+    for (let before: string | undefined; ;) {
       const query = { id: account.owner, subaccount: account.number, market, fromMs, toMs, before, count: HISTORY_PAGE_MAX };
       const { fills, next } = await this.client.read((rpc) => rpc.call(marginFillsRoute, query));
       const last = fills.find(({ id }) => id === firedId);

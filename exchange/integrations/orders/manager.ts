@@ -363,7 +363,7 @@ export class OrderManager<Data> {
   /** Waits, however long it takes, until the transaction is executed and its block applied, or can no longer be executed. */
   async #outcomeOf(first: Promise<Receipt>, { resume, settles }: Waiting): Promise<Outcome> {
     const { signal } = this.#options;
-    for (let sending = first; ; ) {
+    for (let sending = first; ;) {
       const outcome = await (settles ? settledOutcomeOf(sending, signal) : outcomeOf(sending));
       signal.throwIfAborted();
       if (outcome.type !== "undecided") {

@@ -225,7 +225,7 @@ async function restart({ world, openers }: Stage, attack: Attack): Promise<void>
   const program = newProgram(twin.record.name, { isExposed: true });
   const opening = async () => (openers.get(name) as Opener)(world.accessOf(twin.record.name), world);
   attack.twin = { ...twin, program };
-  for (let frontEnd: FrontEnd | undefined; frontEnd === undefined && program.isDead !== true; ) {
+  for (let frontEnd: FrontEnd | undefined; frontEnd === undefined && program.isDead !== true;) {
     frontEnd = await programs.run(program, opening).catch(() => undefined);
     if (frontEnd !== undefined) attack.twin = { ...twin, program, frontEnd };
   }
@@ -302,7 +302,7 @@ async function orderAll(world: World, attacks: readonly Attack[]): Promise<void>
       if (isDecrypted() || tried.has(hash)) continue;
       tried.add(hash);
       const ok = await orderUnchecked(world, bytes);
-      for (const endMs = performance.now() + ROUND_MS_MAX; ok && !isDecrypted() && performance.now() < endMs; ) await sleep(100);
+      for (const endMs = performance.now() + ROUND_MS_MAX; ok && !isDecrypted() && performance.now() < endMs;) await sleep(100);
       world.log(`${record.name}: the leader ${isDecrypted() ? "has had an envelope decrypted" : "could not order an envelope"}`);
     }
   });

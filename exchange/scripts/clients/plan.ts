@@ -13,18 +13,7 @@ export type FaultName = (typeof COMMON_FAULTS)[number] | (typeof RARE_FAULTS)[nu
 export const FULL_NODE_FAULTS: readonly FaultName[] = ["lag", "cut", "crash", "staleNode", "stateSync"];
 
 export type Routine =
-  | "quote"
-  | "take"
-  | "bracket"
-  | "stop"
-  | "stopLimit"
-  | "close"
-  | "cancelAll"
-  | "flood"
-  | "large"
-  | "batch"
-  | "isolated"
-  | "joined";
+  "quote" | "take" | "bracket" | "stop" | "stopLimit" | "close" | "cancelAll" | "flood" | "large" | "batch" | "isolated" | "joined";
 
 /** One node, a list of two, or both behind a load balancer or `createGateway`. */
 export type Route = "one" | "two" | "balancer" | "edge";

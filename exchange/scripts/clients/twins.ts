@@ -102,7 +102,7 @@ export async function playTwins(world: World, openers: Openers): Promise<readonl
     const playing = pairs.filter(({ name, twins }) => twins.every(({ frontEnd }) => round.isFor?.(frontEnd, name) ?? true));
     await sleep(PAUSE_MS);
     // An idle leader would propose the first twin's order alone, and their timers would drift apart. After a block it waits for both.
-    for (const { height } = world.chain; world.chain.height === height; ) await sleep(50);
+    for (const { height } = world.chain; world.chain.height === height;) await sleep(50);
     if (round.losesMoney) world.wireFaults.add((_, { isWrite }) => (isWrite ? "lateRequest" : undefined));
     findings.push(...(await Promise.all(playing.map((pair) => playRound(world, pair, round)))));
     world.wireFaults.clear();

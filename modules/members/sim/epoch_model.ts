@@ -278,7 +278,7 @@ function grant(
     if (fits) [seats, open] = [next, open.filter((request) => !tried.includes(request))];
     return fits;
   }
-  for (let before: Validators | undefined; before !== seats; ) {
+  for (let before: Validators | undefined; before !== seats;) {
     before = seats;
     for (const request of open) isGranted(request);
     const successor = open.find(({ member }) => !isActiveValidator(present, member));

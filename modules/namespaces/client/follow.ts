@@ -116,7 +116,7 @@ export async function awaitMore(
   { logs, name, signal }: Pick<Reader, "logs" | "name" | "signal">,
   { count }: Pick<Proven, "count">,
 ): Promise<void> {
-  for (const untilMs = performance.now() + PROVE_MS; performance.now() < untilMs; ) {
+  for (const untilMs = performance.now() + PROVE_MS; performance.now() < untilMs;) {
     await pause(POLL_MS, signal);
     const reported = await logs.get({ name }, { minHeight: 0, signal });
     if (!reported.ok || (reported.value?.count ?? 0) > count) return;
@@ -132,7 +132,7 @@ async function* catchUp(reader: Reader, start: Position, proven: Proven): AsyncG
   };
   if (proven.count <= position.count) checkCursor(proven);
   const ends: Checkpoint[] = [];
-  for (let end: Checkpoint = proven; end.count > position.count; ) {
+  for (let end: Checkpoint = proven; end.count > position.count;) {
     ends.push(end);
     const from = end.count - PAGE_ENTRIES_MAX;
     if (from <= position.count) break;

@@ -50,7 +50,7 @@ export const logOf = (name: string): ClientExtension<"log", Log> => ({
       async *read({ after, minHeight, signal }) {
         let cursor = after;
         // Entries that come later do not count, or a busy log would never be read to its end.
-        for (let position = positionOf({ after }), end: number | undefined; end === undefined || position.count < end; ) {
+        for (let position = positionOf({ after }), end: number | undefined; end === undefined || position.count < end;) {
           const response = await readOwn(position.count, minHeight, signal);
           if (response?.isLate === false && response.record === undefined && cursor === undefined) throw notFoundError(name);
           const entries = response && entriesAfter(position, response);

@@ -31,7 +31,7 @@ export function modelHead(
 
 export function modelParts(bytes: Uint8Array): readonly ModelPart[] | undefined {
   const parts: ModelPart[] = [];
-  for (let rest = Buffer.from(bytes); rest.length > 0; ) {
+  for (let rest = Buffer.from(bytes); rest.length > 0;) {
     const nameEnd = 1 + rest.readUInt8(0);
     if (rest.length < nameEnd + 2) return undefined;
     const end = nameEnd + 2 + rest.readUInt16LE(nameEnd);

@@ -232,7 +232,7 @@ t.test("a validator behind a faulty node", async (t) => {
     const replica = open(t, { name: "places", via: { fetch: node.fetch } });
     await replica.barrier();
     node.isActive = true;
-    for (let left = 0; left < 4; ) if ((await submitAndLeave(replica, "x")) === "outcomeUnknown") left++;
+    for (let left = 0; left < 4;) if ((await submitAndLeave(replica, "x")) === "outcomeUnknown") left++;
     node.isActive = false;
     t.equal(await replica.submit("z"), "0:z");
   });

@@ -45,7 +45,7 @@ export function encodeParts(parts: readonly Part[]): Uint8Array {
 /** Undefined unless the bytes are the encoding of valid parts within the limits. The data are views of `bytes`. */
 export function decodeParts(bytes: Uint8Array): readonly Part[] | undefined {
   const parts: Part[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const dataAt = at + LENGTHS_BYTES + (bytes[at] as number);
     if (parts.length === PARTS_MAX || dataAt > bytes.length) return undefined;
     const name = String.fromCharCode(...bytes.subarray(at + 1, dataAt - 2));

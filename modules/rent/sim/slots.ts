@@ -35,7 +35,7 @@ export function ask<Name extends keyof Queries>(
 
 export function leavesOf(ledger: Ledger, account: AccountId): readonly ProvenLeaf[] {
   const leaves: ProvenLeaf[] = [];
-  for (let from = 1; from !== 0; ) {
+  for (let from = 1; from !== 0;) {
     const page = ask(ledger, "cold", { account, from });
     leaves.push(...page.leaves);
     from = page.next;

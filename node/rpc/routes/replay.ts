@@ -31,7 +31,7 @@ export function serveReplay(core: NodeCore): ServedRoute {
 async function readPage(core: NodeCore, from: Height): Promise<Response> {
   if (from < core.oldestHeight) return failureResponse(pruned(from, core));
   const parts: Uint8Array[] = [];
-  for (let bytes = 0; bytes < REPLAY_PAGE.bytes && parts.length < REPLAY_PAGE.blocks; ) {
+  for (let bytes = 0; bytes < REPLAY_PAGE.bytes && parts.length < REPLAY_PAGE.blocks;) {
     const stored = await ask(core, "blockAt", Height.plus(from, parts.length));
     // After state sync, a node has some blocks that it never executed.
     if (

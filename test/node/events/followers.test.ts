@@ -75,7 +75,7 @@ t.test("createFollowers: a stream or WebSocket that accepts nothing for 30 s is 
   join({ isReady: true, write: () => (rounds += 1) });
   async function countAfter(ms: number): Promise<number> {
     nowMs += ms;
-    for (const before = rounds; rounds < before + 2; ) await sleep(5);
+    for (const before = rounds; rounds < before + 2;) await sleep(5);
     return followers.count;
   }
   await Promise.all([silent.read(), slow.read()]);

@@ -211,7 +211,7 @@ t.test("V11: poll starts checks and delivers each result once, without a turn of
   await warm(workers, events);
   const results: boolean[][] = [];
   workers.verify([forged(1), ...MANY], (found) => results.push(found.map(({ isValid }) => isValid)));
-  for (const untilMs = performance.now() + 30_000; results.length === 0 && performance.now() < untilMs; ) workers.poll();
+  for (const untilMs = performance.now() + 30_000; results.length === 0 && performance.now() < untilMs;) workers.poll();
   t.strictSame(results, [[false, ...MANY.map(() => true)]]);
   t.same(await verdicts(workers, [...MANY, forged(2)]), [...MANY.map(() => true), false], "the thread's late message harms nothing");
   t.strictSame([results.length, events], [1, ["started"]]);

@@ -211,7 +211,7 @@ t.test(
       nowMs: () => 0,
     });
     const until = async (isTrue: () => boolean): Promise<void> => {
-      for (const endMs = performance.now() + 5_000; !isTrue() && performance.now() < endMs; )
+      for (const endMs = performance.now() + 5_000; !isTrue() && performance.now() < endMs;)
         await new Promise((resolve) => setTimeout(resolve, 5));
     };
     const candidates = ["a", "b", "c", "d"].map(peerKey);

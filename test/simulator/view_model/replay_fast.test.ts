@@ -61,7 +61,7 @@ function findStall(view, state) {
   const cores = new Map(view.honest.map((validator) => [validator, coreIn(view, state, validator)]));
   const countVotePayloads = () => [...cores.values()].flatMap(({ ballots }) => ballots).length;
   for (const core of cores.values()) core.giveUp();
-  for (let count = 0; count < countVotePayloads(); ) {
+  for (let count = 0; count < countVotePayloads();) {
     count = countVotePayloads();
     for (const [from, { ballots }] of cores) for (const payload of ballots) for (const core of cores.values()) core.show(from, payload);
   }

@@ -69,7 +69,7 @@ async function finalAbove(height: number): Promise<LiveStatus> {
 }
 
 async function tradedAbove(origin: string, height: number): Promise<void> {
-  for (const untilMs = performance.now() + FINAL_MS_MAX; performance.now() < untilMs; ) {
+  for (const untilMs = performance.now() + FINAL_MS_MAX; performance.now() < untilMs;) {
     const answer = await fetch(`${origin}/nodes/0/v1/markets/1/fills?from=${height + 1}`);
     if (((await answer.json()) as { readonly fills?: readonly unknown[] }).fills?.[0] !== undefined) return;
     await new Promise((resolve) => setTimeout(resolve, 200));

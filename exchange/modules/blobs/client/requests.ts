@@ -21,7 +21,7 @@ const RETRY_MS = 200;
 /** Throws ClientError with the reason "wrongPiece", "unanswered", or the code of a node's refusal. */
 export async function requestPieces<Value>(client: Pick<Client, "read">, request: PiecesRequest<Value>): Promise<Value> {
   const { what, ask, patienceMs, minHeight, signal } = request;
-  for (const untilMs = performance.now() + patienceMs; ; ) {
+  for (const untilMs = performance.now() + patienceMs; ;) {
     const failures: RpcFailure[] = [];
     try {
       return await client.read(

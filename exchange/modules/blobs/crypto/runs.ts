@@ -20,7 +20,7 @@ export const encodeRuns = (runs: readonly Run[]): Uint8Array =>
 export function decodeRuns(shape: Shape, bytes: Uint8Array): readonly Run[] | undefined {
   const runs: Run[] = [];
   const uint16At = (at: number): number => (bytes[at] ?? 0) + 256 * (bytes[at + 1] ?? 0);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const range = { start: uint16At(at), count: uint16At(at + 2) };
     const dataAt = at + HEAD_BYTES;
     const proofAt = dataAt + range.count * chunkBytesOf(shape.size);

@@ -27,7 +27,7 @@ export async function gather(blob: Blob, holders: readonly Ask[]): Promise<Exclu
     if (typeof response !== "string" && missing() > 0) trees.push(...(provenRunsOf(blob, response)?.slice(0, 1) ?? []));
   }
 
-  for (let next = 0; missing() > 0 && (next < holders.length || pending.size > 0); ) {
+  for (let next = 0; missing() > 0 && (next < holders.length || pending.size > 0);) {
     const count = next === 0 ? 1 : Math.ceil((missing() * holders.length) / blob.pieces);
     const wave = holders.slice(next, next + count).map((ask) => {
       const fetched: Promise<void> = fetchFrom(ask).finally(() => pending.delete(fetched));

@@ -48,7 +48,7 @@ export function isDue(end: Pick<End, "context" | "bridge">, { asset, dueMs, isRe
 export function voidClaims(end: End, range: { readonly voidFrom: number; readonly voidTo: number }): number {
   const { context, bridge } = end;
   let voided = 0;
-  for (let from = range.voidFrom; from < range.voidTo; ) {
+  for (let from = range.voidFrom; from < range.voidTo;) {
     const entries = entriesOf(context.tables.claims, { bridge, claim: from }, LISTED_MAX);
     for (const { key, value: claim } of entries) {
       if (key.claim >= range.voidTo || claim.isRefund) continue;

@@ -15,7 +15,7 @@ const UNKNOWN = 0xff;
 /** Writes the results of consecutive packets. They follow the last one that was written, or replace the end of its page. */
 export function writeResults({ context, bridge }: End, ring: "results" | "outcomes", first: number, codes: Uint8Array): void {
   const table = context.tables[ring];
-  for (let written = 0; written < codes.length; ) {
+  for (let written = 0; written < codes.length;) {
     const [page, offset] = [pageOf(first + written), (first + written) % PAGE_RESULTS];
     const part = codes.subarray(written, written + PAGE_RESULTS - offset);
     if (offset === 0 && page > PAGES_BEHIND) table.delete({ bridge, page: page - PAGES_BEHIND - 1 });

@@ -244,7 +244,7 @@ export class ClientSide {
     const fields = { channel, version: proposed - 1, net, expiryMs: quote.expiryMs };
     const input = { ...fields, clientSignature: this.#sign(this.#quoteBytes(fields)), providerSignature: quote.signature };
     // The provider has chosen the expiry.
-    for (const untilMs = Math.min(quote.expiryMs, clock.nowMs() + ENFORCE_MS); clock.nowMs() < untilMs; ) {
+    for (const untilMs = Math.min(quote.expiryMs, clock.nowMs() + ENFORCE_MS); clock.nowMs() < untilMs;) {
       const results = await chain.send([{ name: "channelSubmitQuote", input }], { isUrgent: true }).catch(expectClientError);
       if (Array.isArray(results)) break;
       await clock.sleep(RETRY_MS);

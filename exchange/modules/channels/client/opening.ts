@@ -84,7 +84,7 @@ export async function listOf(
       ({ channel }) => channel >= first,
     );
   const found = [...(await pageFrom(from))];
-  for (let count = found.length; count === PAGE_CHANNELS_MAX && found.length < LISTED_MAX; ) {
+  for (let count = found.length; count === PAGE_CHANNELS_MAX && found.length < LISTED_MAX;) {
     const page = await pageFrom((found.at(-1)?.channel ?? 0) + 1);
     found.push(...page);
     count = page.length;

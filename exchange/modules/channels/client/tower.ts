@@ -21,8 +21,7 @@ import { type Held, recordsOf } from "./records.ts";
 import { type ChannelService, refuse, type ServedChannel, ServedChannels, type ServiceErrorEvent } from "./served.ts";
 
 export type TowerEvent =
-  | { readonly type: "overruled"; readonly channel: number; readonly version: number; readonly replaced: number }
-  | ServiceErrorEvent;
+  { readonly type: "overruled"; readonly channel: number; readonly version: number; readonly replaced: number } | ServiceErrorEvent;
 
 export interface TowerSettings {
   /** Only channels of which one of these accounts is a party. Default: all, although each answer costs the tower a fee. */

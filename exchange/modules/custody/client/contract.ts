@@ -145,7 +145,7 @@ export function readContract(provider: EvmProvider, location: ContractLocation):
       return { timeMs, count: number(2), logHash: number(2) < after ? undefined : hex(3), entries };
     },
     async *pending() {
-      for (let end = Number.MAX_SAFE_INTEGER; end > 0; ) {
+      for (let end = Number.MAX_SAFE_INTEGER; end > 0;) {
         const words = await view(calldataOf("pending(uint256,uint256)", end, PAGE_MAX));
         yield* words.list(words.offset(3), 6, (at) => requestOf(words, at)).toReversed();
         if (words.number(2) >= end) throw malformed();

@@ -174,7 +174,7 @@ export async function* open(
   { unsignedBy: given, ...options }: ReadOptions & { readonly unsignedBy?: string | undefined } = {},
 ): AsyncGenerator<WithdrawalSignatures, void, undefined> {
   const unsignedBy = given === undefined ? NOBODY : idOf(given, "unsignedBy");
-  for (let from: string = ZERO_HASH; ; ) {
+  for (let from: string = ZERO_HASH; ;) {
     const { value } = orThrow(await raw.open({ from, unsignedBy }, options), UNREAD);
     if (value === undefined) throw inputError(`${unsignedBy} is no witness. An upgrade plan sets the list.`);
     for (const record of value.withdrawals) yield signaturesOf(record, value.round);
@@ -186,7 +186,7 @@ export async function* open(
 
 export async function* voids(context: CustodyContext, options?: ReadOptions): AsyncGenerator<VoidSignatures, void, undefined> {
   if (!hasVoids(await versionOf(context, options))) return;
-  for (let from: string = ZERO_HASH; ; ) {
+  for (let from: string = ZERO_HASH; ;) {
     const page = required(orThrow(await context.raw.voiding({ from }, options), UNREAD).value);
     for (const each of page.voids) yield { ...each, round: page.round, signatures: inHex(each.signatures) };
     if (page.next === null || page.next <= from) return;

@@ -26,7 +26,7 @@ export type RepairOutcome = Pick<CustodyStatus, "isUnderRepair" | "deficit" | "o
 export async function* withheld(context: CustodyContext, options?: ReadOptions): AsyncGenerator<WithheldDeposit, void, undefined> {
   const terms = await proveTerms(context, options);
   if (!boundsLosses(terms.version)) return;
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const { deposits, next } = required(orThrow(await context.raw.withholdings({ from }, options), UNREAD).value);
     for (const each of deposits)
       yield { ...each, amount: amountOf(terms, each.amount), from: each.from.length === 0 ? undefined : addressOf(each.from) };

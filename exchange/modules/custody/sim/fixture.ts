@@ -111,7 +111,7 @@ export class CustodyFixture {
   /** Finalizes the contract's log, and lets all witnesses report until that changes nothing. */
   catchUp(): void {
     this.contract.finalize();
-    for (let before = -1; before < this.state.count; ) {
+    for (let before = -1; before < this.state.count;) {
       before = this.state.count;
       for (const witness of this.settings.witnesses) this.report(witness);
     }

@@ -12,7 +12,7 @@ export const stateOf = (ledger: Ledger): CustodyState | undefined => query(ledge
 
 export function openOf(ledger: Ledger, unsignedBy = NOBODY): readonly SignedRecord[] {
   const all: SignedRecord[] = [];
-  for (let from: string | undefined = ZERO_HASH; from !== undefined; ) {
+  for (let from: string | undefined = ZERO_HASH; from !== undefined;) {
     const page: OutputOf<typeof custody, "open"> | undefined = query(ledger, custody, "open", { from, unsignedBy });
     all.push(...(page?.withdrawals ?? []));
     from = page?.next ?? undefined;

@@ -88,7 +88,7 @@ export const guards: ClientExtension<"guards", GuardsClient> = {
       resume: (request = {}) => resume(context, request),
       async monitored() {
         const all = [];
-        for (let from = 0, isLast = false; !isLast; ) {
+        for (let from = 0, isLast = false; !isLast;) {
           const { subaccounts = [], next = 0 } =
             orThrow(await context.module.monitored({ monitor: context.account, from }), UNREAD).value ?? {};
           all.push(...subaccounts);

@@ -92,7 +92,7 @@ function carry(context: GuardsContext, { slot, market, given, received }: Swap):
 
 /** The rows of one asset, or of all. */
 function* costKeysOf({ tables: { costs } }: GuardsContext, slot: number, asset?: number): Generator<CostKey> {
-  for (let from = { slot, asset: asset ?? 0, origin: 0, market: 0 }; ; ) {
+  for (let from = { slot, asset: asset ?? 0, origin: 0, market: 0 }; ;) {
     const [next] = costs.list({ from, limit: 1 }).entries;
     if (next?.key.slot !== slot || (asset !== undefined && next.key.asset !== asset)) return;
     yield next.key;

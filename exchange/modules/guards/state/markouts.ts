@@ -78,7 +78,7 @@ function* markoutsOf(
   { slot, lastSecond }: { readonly slot: number; readonly lastSecond: number },
   onSkip: () => void,
 ): Generator<Markout> {
-  for (let second = 0; markouts.count > 0; ) {
+  for (let second = 0; markouts.count > 0;) {
     const [next] = markouts.list({ from: { second, slot, market: 0, mark: 0 }, limit: 1 }).entries;
     if (next === undefined || next.key.second > lastSecond) return;
     if (next.key.slot === slot) yield next;

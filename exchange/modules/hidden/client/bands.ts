@@ -235,7 +235,7 @@ const readAgain = async (context: HiddenContext, { state }: Takeovers): Promise<
 /** HO23, HO40: from version 2 on, a takeover waits for a valid index. */
 async function withIndex(context: HiddenContext, first: Takeovers, signal: AbortSignal | undefined): Promise<Takeovers> {
   if (first.state.stored.hasIndex || takesOverWithoutIndex(await context.version())) return first;
-  for (const untilMs = performance.now() + INDEX_MS_MAX; performance.now() < untilMs; ) {
+  for (const untilMs = performance.now() + INDEX_MS_MAX; performance.now() < untilMs;) {
     await pause(5 * POLL_MS, signal);
     const read = await readAgain(context, first);
     if (read.state.stored.hasIndex) return read;

@@ -227,7 +227,7 @@ export class MarginContext extends MarketsContext {
   /** The owner's margin accounts with the numbers `from` to `to`. */
   async accountsOf(owner: AccountId, range: { readonly from: number; readonly to?: number }, how?: ReadOptions): Promise<OwnedAccount[]> {
     const all: OwnedAccount[] = [];
-    for (let { from } = range; ; ) {
+    for (let { from } = range; ;) {
       const answer = await this.module.ownerAccounts({ owner, from }, how);
       const page = orThrow(answer, { what: "The margin accounts could not be read" }).value;
       all.push(...(page?.accounts ?? []));

@@ -118,7 +118,7 @@ function valuationOf(context: MarginContext, prices: LossQuery["prices"]): Promi
 
 async function fillEntriesOf({ client }: MarginContext, heights: Heights, { markets, lotValues }: Valuation): Promise<readonly Entry[]> {
   const entries: Entry[] = [];
-  for (let before: string | null = `${heights.toHeight + 1}.0`; before !== null; ) {
+  for (let before: string | null = `${heights.toHeight + 1}.0`; before !== null;) {
     const wanted = { before, count: HISTORY_PAGE_MAX } as { readonly before: string; readonly count: number };
     const page = await client.read((rpc) => rpc.call(allFillsRoute, wanted));
     checkCovered(heights, page);
@@ -165,7 +165,7 @@ function collateralEntryOf(
 
 async function eventsBetween<F extends Fields>(list: EventMethod<F>, heights: Heights) {
   const found = [];
-  for (let before: string | undefined = `${heights.toHeight + 1}-0`; before !== undefined; ) {
+  for (let before: string | undefined = `${heights.toHeight + 1}-0`; before !== undefined;) {
     const result: Awaited<ReturnType<typeof list>> = await list({ before, count: PAGE_COUNT_MAX });
     const { value: page, height: toHeight } = orThrow(result, { what: "The sales of collateral could not be read" });
     checkCovered(heights, { fromHeight: page.fromHeight, toHeight });

@@ -55,7 +55,7 @@ export function startNode(t: Test, { ledger, genesis, folder, historyThread }) {
     /** The entries of all pages. */
     async list(route, name: string, input: object) {
       const entries = [];
-      for (let before: string | undefined; ; ) {
+      for (let before: string | undefined; ;) {
         const page = await get(route, { ...input, before });
         entries.push(...page[name]);
         if (page.next === null) return entries;

@@ -117,7 +117,7 @@ class Reading {
   /** The newest first, down to the first known height. */
   *#walk(find: Find, from: EventPosition | undefined): Generator<StreamedEvent> {
     const { recorder } = this.#parts;
-    for (let before = from; ; ) {
+    for (let before = from; ;) {
       const positions = find({ before, count: POSITIONS_AT_ONCE });
       for (const { height, index } of positions) {
         const block = this.#blockAt(height);

@@ -124,7 +124,7 @@ function createOrderReader(
   /** The newest first. */
   function* eventsOf(name: OrderName, unindexed: readonly StreamedEvent[], from: number): Generator<StreamedEvent> {
     yield* unindexed.toReversed();
-    for (let before: EventPosition | undefined; from <= index.height; ) {
+    for (let before: EventPosition | undefined; from <= index.height;) {
       const positions = index.eventsOf(name, { before, count: PAGE });
       for (const position of positions) if (position.height >= from) yield* read.eventsAtPosition(position);
       before = positions.at(-1);

@@ -125,7 +125,7 @@ export class MarketTrading {
     // X132: one order of a large account can meet any number of small ones, which have not paid for its weight.
     const isWeighted = step.clearing !== undefined && step.state.changes.weightedMidpoint;
     const hasEnded = (at: number | undefined): boolean => at !== undefined && !step.isNewTaker(sealed.items[at] as number);
-    for (let buying = 0, selling = 0; buying < buyers.length && selling < sellers.length; ) {
+    for (let buying = 0, selling = 0; buying < buyers.length && selling < sellers.length;) {
       const buyerAt = buyers[buying] as number;
       const sellerAt = sellers[selling] as number;
       const buyer = sealed.items[buyerAt] as number;

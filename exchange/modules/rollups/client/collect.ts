@@ -60,7 +60,7 @@ export async function collect(collector: Collector, options: OperationOptions): 
 /** Each entry once, whatever the sequencer repeats. */
 async function* listExits({ ask, account }: Collector, { signal }: OperationOptions): AsyncGenerator<ExitsPage["exits"][number]> {
   let last = -1;
-  for (let from: number | null = 0; from !== null; ) {
+  for (let from: number | null = 0; from !== null;) {
     const page: ExitsPage = await ask(exitsRoute, { account, from }, { signal });
     for (const exit of page.exits) {
       if (exit.entry <= last) continue;

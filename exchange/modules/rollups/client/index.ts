@@ -70,7 +70,7 @@ export const rollup: ClientExtension<"rollup", RollupClient> = {
       },
       async list(options) {
         const found: RollupSummary[] = [];
-        for (let hasMore = true; hasMore; ) {
+        for (let hasMore = true; hasMore;) {
           const page = orThrow(await raw.list({ from: found.length + 1 }, options), READ_ROLLUP).value?.rollups ?? [];
           for (const record of page) found.push(await summaryOf(client, record));
           hasMore = page.length === ROLLUP_LISTED_MAX && found.length < 2 ** 18;

@@ -125,7 +125,7 @@ export class Fixture {
   /** The parties move in turn until none has a move, or `until` is due. Returns the events `resolved`. */
   play(parties, until) {
     const resolved = [];
-    for (let hasMoved = true; hasMoved; ) {
+    for (let hasMoved = true; hasMoved;) {
       hasMoved = false;
       for (const [name, replica] of Object.entries(parties)) {
         const [move] = this.movesOf(name, replica);

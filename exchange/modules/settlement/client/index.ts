@@ -161,7 +161,7 @@ async function offer(client: Client, raw: Raw, ...[given, options]: Parameters<S
 async function dividends(client: Client, raw: Raw, options?: ReadOptions) {
   const noticeMs = 1_000 * (orThrow(await raw.status({}, options), READ).value?.noticeSeconds ?? 0);
   const views: DividendView[] = [];
-  for (let from = 0; from < 2 ** 32; ) {
+  for (let from = 0; from < 2 ** 32;) {
     const page = (orThrow(await raw.openDividends({ from }, options), READ).value?.dividends ?? []).filter(({ asset }) => asset >= from);
     for (const { asset, payAsset, amount, ...rest } of page)
       views.push({ asset, symbol: (await client.asset(asset)).symbol, amount: await amountViewOf(client, payAsset, amount), ...rest });

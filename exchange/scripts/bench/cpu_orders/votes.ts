@@ -33,7 +33,7 @@ export async function runVotes(cluster: Cluster, { chain, seconds, orders }: Run
   }
 
   async function query(): Promise<void> {
-    for (const endMs = performance.now() + 1_000 * seconds; performance.now() < endMs; ) await timeQuery(cluster, heaviest.path);
+    for (const endMs = performance.now() + 1_000 * seconds; performance.now() < endMs;) await timeQuery(cluster, heaviest.path);
   }
 
   const [queried] = await Promise.all([trade(), query()]);

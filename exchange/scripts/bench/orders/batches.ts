@@ -49,7 +49,7 @@ async function firstNonceOf(rpc: Rpc, { account }: Key): Promise<number> {
 
 /** A node orders the transactions of one sender as they arrived, so only the last is followed. */
 async function execute(rpc: Rpc, transactions: readonly PreparedTransaction[]): Promise<void> {
-  for (let rest = transactions; rest.length > 0; ) {
+  for (let rest = transactions; rest.length > 0;) {
     const answer = await rpc.submitMany(rest.map(({ bytes }) => bytes));
     const refusals = answer.ok
       ? answer.value.map((outcome) => (outcome.type === "refused" ? outcome.refusal : undefined))

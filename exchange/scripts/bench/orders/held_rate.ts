@@ -14,7 +14,7 @@ const P99_MS_MAX = 1_000;
 export async function findHeldRate(runAt: (perSecond: number) => Promise<LoadResult>): Promise<LoadResult> {
   let held: { readonly offered: number; readonly result: LoadResult } | undefined;
   let missed: number | undefined;
-  for (let offered = FIRST_PER_SECOND, refinements = 0; ; ) {
+  for (let offered = FIRST_PER_SECOND, refinements = 0; ;) {
     const result = await runAt(offered);
     const { failed, medianMs, p99Ms } = result;
     if (failed === 0 && medianMs !== null && p99Ms !== null && medianMs <= MEDIAN_MS_MAX && p99Ms <= P99_MS_MAX) held = { offered, result };

@@ -72,7 +72,7 @@ export async function hold(venue: Venue, { perSecond, seconds }: HoldPlan, say: 
       sample(),
       interrupt(),
     ]);
-    for (const endMs = performance.now() + DELIVERY_MS; ; ) {
+    for (const endMs = performance.now() + DELIVERY_MS; ;) {
       await pause(1_000, undefined, { signal });
       for (const { key, fills, firstGrains } of bots)
         fills.tradedLots = Math.abs((await baseGrainsOf(venue, key)) - firstGrains) / MARKET.lot;

@@ -106,7 +106,7 @@ function startLoops(
       arrivals.orders === 1 ? send(key) : Promise.all(Array.from({ length: arrivals.orders }, () => send(key)));
     const firsts = Array.from({ length: keys * arrivals.turns }, (_, key) => turnOf(key));
     const loops = firsts.map(async (first, key) => {
-      for (await first; !isOver(); ) await turnOf(key);
+      for (await first; !isOver();) await turnOf(key);
     });
     return { started: Promise.all(firsts), ended: Promise.all(loops) };
   }

@@ -124,7 +124,7 @@ class Initiator implements FrontEnd {
       return socket;
     };
     const read = (text: string): void => {
-      for (let rest = text; rest !== "" && gateway.connections.has(end); ) {
+      for (let rest = text; rest !== "" && gateway.connections.has(end);) {
         const frame = nextFrame(rest);
         assert(frame.type === "message", "the FIX gateway writes whole messages");
         this.#receive(codec.decode(rest.slice(0, frame.length)));

@@ -46,7 +46,7 @@ function createChain(members: readonly Member[], more: Partial<MembersParameters
 
   /** The second at which a next set is ready, and its members; undefined: none within an hour. */
   function awaitReady(up: readonly number[]): readonly [number, readonly number[]] | undefined {
-    for (const end = second + 3_600; second < end && machine.state.selection?.readyHeight === undefined; ) step(up);
+    for (const end = second + 3_600; second < end && machine.state.selection?.readyHeight === undefined;) step(up);
     const { selection } = machine.state;
     return selection?.readyHeight === undefined
       ? undefined

@@ -42,7 +42,7 @@ t.test("KG10: each piece reads about t points, `apply` then none, and nothing ch
     const block = { ...ordered, messages: ordered.messages.map(overTheWire) };
     const before = keygen.encode();
     const pieces = keygen.prepare(block);
-    for (let isDone = false; !isDone; )
+    for (let isDone = false; !isDone;)
       most = Math.max(
         most,
         pointsIn(() => (isDone = pieces.next().done === true)),

@@ -47,7 +47,7 @@ export async function runAttempts(stage: Stage, attempt: Attempt): Promise<void>
   const misses: string[] = [];
   let unread: string | undefined;
   try {
-    for (let nodes = await untilSettled(stage); misses.length < ATTEMPTS; ) {
+    for (let nodes = await untilSettled(stage); misses.length < ATTEMPTS;) {
       const miss = await attempt({ stage, witness, ...nodes });
       nodes = await untilSettled(stage);
       await requireEqualRoots(stage);

@@ -103,7 +103,7 @@ const MOVES_MAX = 16;
 /** The contract's address, and those of its predecessors. */
 export async function lineageOf(evm: EvmProvider, { evmChainId, contract: newest }: ContractLocation): Promise<readonly string[]> {
   const lineage: string[] = [];
-  for (let contract: string | undefined = newest; contract !== undefined && lineage.length <= MOVES_MAX; ) {
+  for (let contract: string | undefined = newest; contract !== undefined && lineage.length <= MOVES_MAX;) {
     lineage.push(contract);
     contract = (await readContract(evm, { evmChainId, contract }).summary()).predecessor;
   }
@@ -134,7 +134,7 @@ type Range = Record<"from" | "to", number> & Pick<Sources, "signal">;
 
 /** The entries after `from`, up to `to`, as the latest block has them. */
 export async function* entriesBetween(reader: ContractReader, { from, to, signal }: Range): AsyncGenerator<LogEntry, void, undefined> {
-  for (let after = from; after < to; ) {
+  for (let after = from; after < to;) {
     signal?.throwIfAborted();
     const { entries } = await reader.entries({ after, max: Math.min(PAGE_MAX, to - after), at: "latest" });
     if (entries.length === 0) throw behind();
@@ -153,7 +153,7 @@ async function netBetween(reader: ContractReader, range: Range): Promise<bigint>
 /** A binary search, since a hash covers all entries before it. Entries that the module no longer keeps are its oldest. */
 async function findLastShared({ custody, signal }: Sources, reader: ContractReader, chain: CustodyStatus, countMax: number) {
   let shared: LogHead | undefined = { count: 0, logHash: firstLogHashOf(chain) };
-  for (let [low, high] = [1, countMax]; low <= high; ) {
+  for (let [low, high] = [1, countMax]; low <= high;) {
     const count = Math.floor((low + high) / 2);
     const logHash = await custody.logHashAt(count, { signal });
     if (logHash !== undefined && logHash !== (await hashAt(reader, count))) high = count - 1;

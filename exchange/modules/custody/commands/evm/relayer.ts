@@ -31,10 +31,7 @@ interface Call {
 
 /** settled: the record stays until the contract's entry is finalized. */
 type Step =
-  | Call
-  | { readonly type: "waiting" }
-  | { readonly type: "settled" }
-  | { readonly type: "unpayable" | "failed"; readonly why: string };
+  Call | { readonly type: "waiting" } | { readonly type: "settled" } | { readonly type: "unpayable" | "failed"; readonly why: string };
 
 interface Pass extends Located, Pick<ServiceOptions, "custody" | "evm"> {
   readonly summary: ContractSummary;

@@ -58,7 +58,7 @@ function reportTask({ custody, evm, log }: WitnessServiceOptions, { locate, prov
         `The token has ${decimals} decimals and ${terms.symbol} has ${terms.decimals}, so nothing is reported.`,
       );
     // A full report is followed by the next one as soon as a quorum has joined it.
-    for (let [reportedAfter, looks] = [-1, 0]; looks < QUORUM.looks; ) {
+    for (let [reportedAfter, looks] = [-1, 0]; looks < QUORUM.looks;) {
       const { count, logHash, version } = await custody.status({ signal });
       readings.witness_applied_entries = count;
       if (count <= reportedAfter) {

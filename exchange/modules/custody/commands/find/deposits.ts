@@ -109,7 +109,7 @@ async function withoutEvent(search: Search, entry: number): Promise<Standing> {
 async function scanLog({ reader, summary, depth, gaps }: Search, from: number): Promise<readonly Deposit[]> {
   if (summary.count - depth > from) gaps.add(`Only the newest ${depth} entries of the contract were searched; see --depth.`);
   const deposits: Deposit[] = [];
-  for (let entry = Math.max(from, summary.count - depth); entry < summary.count; ) {
+  for (let entry = Math.max(from, summary.count - depth); entry < summary.count;) {
     const { entries } = await reader.entries({ after: entry, max: PAGE_MAX, at: "latest" });
     if (entries.length === 0) throw new EvmError("behind", "The EVM node's log became shorter while it was read. Try again.");
     for (const { kind, subject, amount, address } of entries) {

@@ -129,7 +129,7 @@ export function findImbalance(
 }
 
 async function settle(isSettled: () => Promise<boolean>, { nowMs, pause: wait }: ModuleContext): Promise<"settled" | "stuck" | "ended"> {
-  for (const untilMs = nowMs() + SETTLE_MS_MAX; nowMs() < untilMs; ) {
+  for (const untilMs = nowMs() + SETTLE_MS_MAX; nowMs() < untilMs;) {
     if (await isSettled()) return "settled";
     // It rejects when the testnet is ended.
     const [waited] = await Promise.allSettled([wait(LOOK_MS)]);

@@ -324,7 +324,7 @@ export class Thief {
   #openDust(count: number): string {
     if (this.key !== "owner") return "needs the owner's key";
     const venue = this.#venue;
-    for (const end = this.#dust + count; this.#dust < end; ) {
+    for (const end = this.#dust + count; this.#dust < end;) {
       const numbers = Array.from({ length: Math.min(DUST_IN_TRANSACTION, end - this.#dust) }, () => DUST_FROM + this.#dust++);
       venue.must(["owner", ...numbers.flatMap((subaccount) => venue.marginOpening(subaccount, 1))]);
     }

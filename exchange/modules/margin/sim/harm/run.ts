@@ -213,7 +213,7 @@ export class Run {
       venue.contracts.every(({ status }) => status === "live") &&
       venue.chain.query(lending, "collateral", {}).assets.every(({ isLive }) => isLive);
     for (let left = 4 * PHASES.length; left > 0 && !isValid(); left--) this.block();
-    for (const endMs = this.#secondMs + RECOVERY_MS_MAX; this.#secondMs < endMs && !isValid(); ) {
+    for (const endMs = this.#secondMs + RECOVERY_MS_MAX; this.#secondMs < endMs && !isValid();) {
       // A far jump counts only the seconds that have a block.
       const isInGrace = venue.contracts.some(({ status }) => status === "grace");
       this.#secondMs += isInGrace ? GRACE_BLOCK_MS : 1_000;

@@ -139,7 +139,7 @@ export function createMarketWorkload(options: MarketWorkloadOptions): MarketWork
 
   /** Repeats on a fixed schedule, so that slow responses do not lower the rate. Skips what is more than a second late. */
   async function repeat(intervalMs: number, act: () => Promise<void>): Promise<void> {
-    for (let dueMs = runningMs(); !ending.signal.aborted; ) {
+    for (let dueMs = runningMs(); !ending.signal.aborted;) {
       await act();
       dueMs = Math.max(dueMs + intervalMs * (0.5 + Math.random()), runningMs() - LATE_MS_MAX);
       await pause(options.isLight === true ? lightPauseMs(intervalMs) : Math.max(0, dueMs - runningMs()), ending.signal);

@@ -74,7 +74,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     this.#begin(queue);
     this.#learnMembers(queue.members);
     const entries = wordsOf(queue.entries);
-    for (let at = 0; at < entries.length; ) {
+    for (let at = 0; at < entries.length;) {
       const run = entries[at + ENTRY.run] as number;
       const count = Math.max(1, (run >>> 16) - (run & 0xffff));
       this.#budget.release(ENTRY_WORK * count);

@@ -53,7 +53,7 @@ export async function repeatWithBackoff(
   { signal, times, onFailure }: SourceContext,
   { everyMs, attempt }: { readonly everyMs: number; readonly attempt: () => Promise<Failed | undefined> },
 ): Promise<void> {
-  for (let failures = 0; !signal.aborted; ) {
+  for (let failures = 0; !signal.aborted;) {
     const dueMs = performance.now() + everyMs;
     const failed = await attempt();
     if (signal.aborted) return;

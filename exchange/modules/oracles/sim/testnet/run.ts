@@ -68,7 +68,7 @@ export async function startFeeds(settings: FeedSettings, context: ModuleContext)
   const clients = context.accounts.map((account) => senders.clientOf(account));
   senders.own(runReporters(senders, clients, { feeds, lying: settings.lying }));
   try {
-    for (const untilMs = context.nowMs() + FIRST_INDEX_MS_MAX; (await readFeeds()).some(({ status }) => status !== "valid"); ) {
+    for (const untilMs = context.nowMs() + FIRST_INDEX_MS_MAX; (await readFeeds()).some(({ status }) => status !== "valid");) {
       if (context.nowMs() > untilMs) throw new CommandFailure("liveness", `no valid index within ${FIRST_INDEX_MS_MAX / 1_000} s`);
       await context.pause(POLL_MS);
     }

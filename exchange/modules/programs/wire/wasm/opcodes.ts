@@ -2,19 +2,7 @@
 
 /** What follows an opcode. `zero` is the index of the one memory. */
 export type Immediate =
-  | "none"
-  | "block"
-  | "index"
-  | "targets"
-  | "indirect"
-  | "access"
-  | "zero"
-  | "zeros"
-  | "integer"
-  | "f32"
-  | "f64"
-  | "segment"
-  | "types";
+  "none" | "block" | "index" | "targets" | "indirect" | "access" | "zero" | "zeros" | "integer" | "f32" | "f64" | "segment" | "types";
 
 export interface Opcode {
   /** One byte, or 0xfc00 and the number that follows the prefix 0xfc. */

@@ -80,7 +80,7 @@ export async function repeatRounds(
   round: () => Promise<number | undefined>,
 ): Promise<void> {
   const reported = new Set<string>();
-  for (let failures = 0, quietFromMs = 0; !signal.aborted; ) {
+  for (let failures = 0, quietFromMs = 0; !signal.aborted;) {
     let pauseMs: number | undefined;
     try {
       pauseMs = await round();

@@ -79,7 +79,7 @@ export class Exit {
     const view = await chain.view();
     if (view.batches < follower.replica.last.batches) throw new ChainError("behind", "A node has fewer batches than the replica.");
     let [inbox, isQueued] = [view.taken, false];
-    for (let from = view.taken; from < view.queued; ) {
+    for (let from = view.taken; from < view.queued;) {
       const page = await chain.inbox(from);
       const own = page.findLastIndex(({ sender }) => sender === chain.account);
       if (own >= 0) inbox = from + own + 1;

@@ -77,7 +77,7 @@ export const encodeRecords = (records: readonly Uint8Array[]): Uint8Array => con
 /** The records up to the first that is incomplete or damaged, and the position at which they end. */
 export function decodeRecords(bytes: Uint8Array): { readonly records: readonly Uint8Array[]; readonly end: number } {
   const records: Uint8Array[] = [];
-  for (let end = 0; ; ) {
+  for (let end = 0; ;) {
     const head = frameHead(bytes.subarray(end, end + FRAME_HEADER_BYTES));
     const frame = head && decodeFrame(bytes.subarray(end, end + FRAME_HEADER_BYTES + head.payloadLength));
     if (typeof frame !== "object") return { records, end };

@@ -101,7 +101,7 @@ export async function countsOf(reader: Dealer, pairs: readonly Pair[]) {
     (await reader.read((rpc) => rpc.account({ account: account as AccountId, asset }, { nonces: 0 }), fresh)).available ?? 0n;
   async function legsOf({ maker, taker }: Pair): Promise<readonly number[]> {
     let locked = 0n;
-    for (let from: number | undefined = 0; from !== undefined; ) {
+    for (let from: number | undefined = 0; from !== undefined;) {
       const page: readonly { readonly offer: number }[] =
         readValue(await reader.settlement.offersOf({ account: maker.account ?? "", from }, fresh))?.offers ?? [];
       locked += BigInt(page.length) * LEGS.giveAmount;

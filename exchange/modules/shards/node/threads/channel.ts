@@ -62,7 +62,7 @@ export class ChannelEnd {
 
   #writeAll(bytes: Uint8Array): void {
     const ring = this.#outgoing;
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const wakes = Atomics.load(this.#own, COUNTER.wakes);
       const written = Atomics.load(this.#own, COUNTER.written);
       const at = written & (ring.length - 1);

@@ -100,7 +100,7 @@ async function snapshotOf(client: Client, source: string, options: ReadOptions):
   await query(`DECLARE entries NO SCROLL CURSOR FOR SELECT ${selected.join(", ")} FROM ${source}`);
   const idAt = columns.id ?? -1;
   const rows: Row[] = [];
-  for (let fetched = FETCH_ROWS; fetched === FETCH_ROWS; ) {
+  for (let fetched = FETCH_ROWS; fetched === FETCH_ROWS;) {
     const batch = (await query(`FETCH ${FETCH_ROWS} FROM entries`)).rows;
     for (const values of batch) {
       const cells = values.map((value) => value?.trim() ?? "");

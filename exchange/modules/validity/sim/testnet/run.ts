@@ -201,7 +201,7 @@ async function handIn({ settings, owners, rollup }: Run): Promise<() => void> {
 async function playRound(run: Run): Promise<void> {
   const { totals, operator, settings } = run;
   const book = await handIn(run);
-  for (const goal = totals.transfers + settings.transfers; totals.transfers < goal; ) {
+  for (const goal = totals.transfers + settings.transfers; totals.transfers < goal;) {
     const event = await operator.next("settled");
     totals.transfers += event.transfers;
     totals.proofs++;

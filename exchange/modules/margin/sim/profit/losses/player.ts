@@ -111,7 +111,7 @@ export class Player {
   /** Afterwards the saver takes all its money out, and pays it in again. */
   #pass(seconds: number): Outcome {
     const venue = this.#venue;
-    for (let passed = 0; passed < seconds; ) {
+    for (let passed = 0; passed < seconds;) {
       const step = passed < BUSY_SECONDS || this.#needsEverySecond() ? 1 : Math.min(IDLE_SECONDS, seconds - passed);
       venue.second(step);
       passed += step;
