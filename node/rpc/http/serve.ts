@@ -40,10 +40,10 @@ export function serve<R extends Route>(route: R, handler: Handler<R>): ServedRou
 }
 
 /** For a large response that never changes. It is written once, at the first request. */
-export function serveConstant<R extends Route>(route: R, valueOf: () => ResponseOf<R>): ServedRoute {
+export function serveConstant<R extends Route>(route: R, compute: () => ResponseOf<R>): ServedRoute {
   let text: string | undefined;
   return serve(route, (_, context) => {
-    text ??= JSON.stringify(route.response.write(valueOf()));
+    text ??= JSON.stringify(route.response.write(compute()));
     return context.body(text, 200, { "content-type": "application/json" });
   });
 }
