@@ -108,7 +108,7 @@ function printModules(list: ModulesResponse, { json }: JsonChoice): void {
   printResult({ modules, plan }, { json, text: table + pending });
 }
 
-function sessionOf(name: string, { modules, configured, plan }: ModulesResponse, options: ModuleOptions): ModuleSession {
+function sessionOf(name: string, { modules, configured, plan, height }: ModulesResponse, options: ModuleOptions): ModuleSession {
   if ([...configured, ...modules].some((each) => each.name === name && each.id <= LEGACY_ID_MAX))
     throw usageFailure(`${JSON.stringify(nameOf(name))} is active and has commands of its own; see sealstone --help`);
   const active = modules.find((each) => each.name === name);
@@ -130,6 +130,8 @@ function sessionOf(name: string, { modules, configured, plan }: ModulesResponse,
     api,
     maturity: maturityOf(active),
     json: options.json,
+    node: options.node,
+    height,
     reader,
     describeDeposits: async () =>
       describePrices(

@@ -12,14 +12,14 @@ import type { Ending } from "../command/sdk/commands.ts";
 import { warn } from "../command/sdk/outcome.ts";
 import { fromOption } from "../command/sdk/testnet_account.ts";
 import { toHex } from "../types/bytes.ts";
-import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../types/modules/declaration.ts";
+import type { Fields, Layout, Named, TableApi, Values } from "../types/modules/declaration.ts";
 import type { Maturity } from "../types/modules/maturity.ts";
 import { ownEventsOf } from "../types/modules/replies.ts";
 import { indexedFieldsOf, PAGE_COUNT_MAX } from "../types/rpc/module_routes.ts";
 import { type Field, type Scalar, t } from "../types/schema/index.ts";
+import { addExport, type ExportSource } from "./module_export.ts";
 
-export interface ModuleSession extends JsonChoice {
-  readonly api: ModuleApi;
+export interface ModuleSession extends ExportSource {
   readonly maturity: Maturity | null;
   readonly reader: Named<unknown> & { readonly events: Named<EventMethod> };
   /** RW2: what new rows of the module lock now, if anything. */
@@ -40,6 +40,7 @@ export function addMembers(parent: Command, session: ModuleSession, ending: Endi
   if (errors.length > 0) parent.addHelpText("after", `\nErrors of its operations:${errors.join("")}`);
   for (const operation of Object.values(api.operations)) addOperation(parent, { session, operation, ending });
   for (const table of Object.values(api.tables)) addTable(parent, table, session);
+  if (api.database !== undefined) addExport(parent, session);
   for (const { name, input, output } of Object.values(api.queries)) {
     const command = parent.command(name).description(`query: (${namesOf(input)}) gives ${namesOf(output)}`);
     const given = addFields(command, input, { isRequired: true });

@@ -1,7 +1,6 @@
 /** The one build of SQLite that runs (QL2): its file, the layout of its memory, and the part of its C interface that is used. */
 
-import { sha256 } from "../crypto/hashes.ts";
-import { toHex } from "../types/bytes.ts";
+import { sha256 } from "../crypto/application_hash.ts";
 import { I32, I64, metered, TICKS_AT, unsigned } from "./metering.ts";
 
 export const ENGINE_PACKAGE = "@sqlite.org/sqlite-wasm";
@@ -62,7 +61,7 @@ export const hasEngine = (): boolean => file !== undefined;
 
 /** Throws unless these are the bytes of the pinned build. `source` names them in the message. */
 export function provideEngine(bytes: Uint8Array, source: string): void {
-  if (toHex(sha256(bytes)) !== ENGINE_SHA256)
+  if (sha256(bytes) !== ENGINE_SHA256)
     throw new Error(`${source} is not sqlite3.wasm of ${ENGINE_PACKAGE} ${ENGINE_VERSION}; install exactly that version`);
   file ??= bytes;
 }

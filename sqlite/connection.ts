@@ -16,7 +16,9 @@ interface Prepared extends Statement {
 /** QL5: a statement counts this much, a unit for so many bytes of its image, and a share of its preparation, which is mostly cached. */
 const STATEMENT_WORK = 2;
 const IMAGE_BYTES_PER_WORK = 16_384;
-const PREPARATION_SHARE = 1 / 8;
+const PREPARATION_SHARE = 1 / 4;
+/** An error captures a stack trace. */
+const FAILURE_WORK = 16;
 
 const CACHED_BYTES_MAX = 32 * 2 ** 20;
 
@@ -84,7 +86,7 @@ export function connect(file: PageFile): Sql {
 
 /** Charges a run's work, and then returns its value or throws its error. */
 export function settle<Value>(file: PageFile, outcome: Outcome<Value>): Value {
-  chargeUpTo(file, outcome.work);
+  chargeUpTo(file, outcome.work + (outcome.error === undefined ? 0 : FAILURE_WORK));
   if (outcome.error !== undefined) throw outcome.error;
   return outcome.value;
 }

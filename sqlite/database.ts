@@ -1,4 +1,5 @@
-/** `sqlite()`: the `database` of an application. Declaring one loads nothing, so a client needs no engine. */
+/** `sqlite()`: the `database` of an application. Declaring one loads nothing, so a client needs no engine. Nor does an export
+ *  (QL12), since the pages are a whole file. */
 
 import { type Database, PAGE_BYTES } from "../types/modules/database.ts";
 import { RULES_VERSION } from "./allowed.ts";
@@ -7,7 +8,7 @@ import { connect } from "./connection.ts";
 import { migrate } from "./migration.ts";
 
 export interface SqliteOptions {
-  /** The most that the file may grow to, from 1 to 4,096 MiB. 1,024 when left out. A node needs about twice as much memory. */
+  /** The most that the file may grow to, from 1 to 4,096 MiB. 1,024 when left out. A node needs up to three times as much memory. */
   readonly mebibytesMax?: number;
   /** The tables that the script may drop, or leave with fewer rows. */
   readonly discards?: readonly string[];
@@ -48,7 +49,7 @@ export function defineDatabase(script: string, options: SqliteOptions, findEngin
 /** Gives a browser the engine, which it needs only to prove queries: the URL or the bytes of `@sqlite.org/sqlite-wasm/sqlite3.wasm`.
  *  Rejects if that is another build. Node and Deno find the file by themselves. */
 export async function loadSqlite(source: string | URL | Uint8Array): Promise<void> {
-  if (source instanceof Uint8Array) return provideEngine(source.slice(), "the given file");
+  if (source instanceof Uint8Array) return provideEngine(Uint8Array.from(source), "the given file");
   const response = await fetch(source, { signal: AbortSignal.timeout(60_000) });
   if (!response.ok) throw new Error(`${String(source)} could not be loaded: status ${response.status}`);
   provideEngine(new Uint8Array(await response.arrayBuffer()), String(source));

@@ -1,4 +1,5 @@
-/** The one file that SQLite sees. It reads through to a `PageFile`, and holds writes back until the statement has succeeded (QL4). */
+/** The one file that SQLite sees. It reads the pages of a `PageFile` (QL1), and holds writes back until the statement has succeeded (QL4).
+ *  The `PageFile` counts their work (QL6) and bounds the size (QL8). */
 
 import { PAGE_BYTES, PAGE_WORDS, type PageFile, pageCountOf } from "../types/modules/database.ts";
 import { type Exports, pointersTo } from "./build.ts";
@@ -154,7 +155,7 @@ export class FileSystem {
 
   #readPage(page: number, target: Uint32Array, at: number): void {
     (this.#file as PageFile).read(page, target, at);
-    if (page !== 0 || !this.#isSchemaOnly) return;
+    if (page !== 0 || !this.#isSchemaOnly || target[at + PAGE_COUNT] === 0) return;
     target[at + PAGE_COUNT] = ANY_PAGE_COUNT >>> 24;
     target[at + FREE_LIST] = 0;
     target[at + FREE_PAGES] = 0;

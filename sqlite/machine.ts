@@ -13,9 +13,7 @@ export const TICKS_PER_WORK = 4_096;
 const TICKS_PER_NEW_BYTE = 2;
 const TICKS_MAX = 2 ** 52;
 /** The system maps only the part that is used. */
-export const MEMORY_BYTES = 256 * 2 ** 20;
-/** An instance whose heap has grown beyond this is replaced, which returns its memory to the system. */
-const KEPT_BYTES_MAX = 32 * 2 ** 20;
+const MEMORY_BYTES = 256 * 2 ** 20;
 
 /** All that the engine can change: its variables, and its heap. */
 export interface Image {
@@ -46,9 +44,8 @@ export class Machine {
   readonly bytes: Uint8Array;
   readonly words: Uint32Array;
   readonly files: FileSystem;
-  /** Its memory is large, or may be damaged. */
+  /** A fault may have changed memory that no image covers. */
   isWorn = false;
-  #isRunning = false;
 
   constructor() {
     const { exports, buffer } = instantiate(MEMORY_BYTES, (name) => this.#importOf(name));
@@ -70,12 +67,10 @@ export class Machine {
 
   /** What the file throws passes through. */
   run<Value>({ image, file, workMax, isSchemaOnly = false }: Run, body: () => Value): Outcome<Value> {
-    if (this.#isRunning) throw new TypeError("a statement cannot run inside another one");
     const ticks = Math.min(TICKS_MAX, workMax * TICKS_PER_WORK);
     this.#restore(image);
     this.#ticks = ticks;
     this.files.begin(file, isSchemaOnly);
-    this.#isRunning = true;
     try {
       const value = body();
       return { value, work: this.#workSince(ticks, image) };
@@ -83,9 +78,6 @@ export class Machine {
       const error = isTrap(thrown) ? this.#explainTrap() : thrown;
       if (!(error instanceof SqlError)) throw error;
       return { error, work: error === OUT_OF_MEMORY ? Number.POSITIVE_INFINITY : this.#workSince(ticks, image) };
-    } finally {
-      this.#isRunning = false;
-      this.isWorn ||= this.#heapEnd > KEPT_BYTES_MAX;
     }
   }
 

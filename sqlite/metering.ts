@@ -17,7 +17,7 @@ const OP = {
   unreachable: 0x00, block: 0x02, loop: 0x03, if: 0x04, end: 0x0b, br: 0x0c, brIf: 0x0d, brTable: 0x0e, return: 0x0f, call: 0x10,
   callIndirect: 0x11, localGet: 0x20, localTee: 0x22, globalGet: 0x23, globalSet: 0x24, i32Load: 0x28, i64Load: 0x29, i32Store: 0x36,
   i64Store: 0x37, lastStore: 0x3e, i32Const: 0x41, i64Const: 0x42, f32Const: 0x43, f64Const: 0x44, i32LtU: 0x49, i32GtU: 0x4b,
-  i64LtS: 0x53, i32Add: 0x6a, i32Sub: 0x6b, i32ShrU: 0x76, i64Sub: 0x7d, i64ExtendU: 0xad, lastNumeric: 0xc4, prefix: 0xfc,
+  i64LtS: 0x53, i32Add: 0x6a, i32Sub: 0x6b, i64Sub: 0x7d, i64ExtendU: 0xad, lastNumeric: 0xc4, prefix: 0xfc,
 } as const;
 const MEMORY_COPY = 10;
 const MEMORY_FILL = 11;
@@ -79,9 +79,9 @@ function meteredBody(body: Uint8Array, { parameters, result }: Signature, stackF
     const op = input.byte();
     const detail = skipOperands(input, op);
     code[weight] = Math.min(WEIGHT_MAX, (code[weight] as number) + 1);
-    // Two bytes count one tick.
+    // Each byte that is copied or filled counts one tick.
     if (op === OP.prefix && detail >= MEMORY_COPY)
-      code.push(OP.localTee, ...length, ...spending([OP.localGet, ...length, OP.i32Const, 1, OP.i32ShrU, OP.i64ExtendU], ticks));
+      code.push(OP.localTee, ...length, ...spending([OP.localGet, ...length, OP.i64ExtendU], ticks));
     if (op === OP.return) code.push(OP.br, ...unsigned(weights.length - 1));
     else for (let at = start; at < input.at; at++) code.push(body[at] as number);
     if (op === OP.loop) openWeight();
@@ -146,7 +146,7 @@ function constant(value: number): number[] {
   return [OP.i32Const, ...unsigned(value).map((byte) => byte | 0x80), 0];
 }
 
-/** LEB128. */
+/** The LEB128 encoding of a number. */
 export function unsigned(value: number): number[] {
   return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...unsigned(value >>> 7)];
 }

@@ -211,8 +211,8 @@ export function defineApplication<
     ...findHandlerMistakes({ declared: sections.queries, section: "queries", handlers: respond, place: "respond" }),
     ...HOOKS.flatMap((hook) => (definition[hook] === undefined ? [] : findFunctionMistakes(definition[hook], hook))),
     ...findInvariantMistakes(invariants),
-    ...findDatabaseMistakes(database, sections.tables),
     ...findReplyMistakes(definition),
+    ...findDatabaseMistakes(database, sections),
     ...findPreviousMistakes({ previous, dropped }, declaration),
   ];
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);

@@ -1,13 +1,11 @@
 /** An application's `database`: what it adds to the declaration (QL11), and the table of its pages as the engine's file (QL1). It never
  *  imports the engine, which only the application's own file does. */
 
-import { sha256 } from "../../crypto/hashes.ts";
-import { toHex } from "../../types/bytes.ts";
+import { sha256 } from "../../crypto/application_hash.ts";
 import { type Database, PAGES_DECLARATION, PAGES_TABLE, type PageFile, type PageTable, type Sql } from "../../types/modules/database.ts";
 import type { ModuleDeclaration } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { FIRST_TABLES_MAX } from "../../types/modules/limits.ts";
-import { encodeUtf8 } from "../../types/schema/utf8.ts";
 import type { ModuleContext } from "./context.ts";
 
 /** The script of one version. */
@@ -28,13 +26,20 @@ interface Previous {
   readonly handlers: DatabaseHandlers;
 }
 
-export function findDatabaseMistakes(database: unknown, tables: unknown): string[] {
+/** Its table, and its command. */
+const OWN_NAMES = [PAGES_TABLE, "export"];
+
+export function findDatabaseMistakes(database: unknown, { tables, operations, queries }: Readonly<Record<string, unknown>>): string[] {
   if (database === undefined) return [];
   if (!isRecord(database) || typeof database.connect !== "function")
     return ['database: expected sqlite("CREATE TABLE …"), with sqlite from "sealstone/sqlite"'];
-  const names = isRecord(tables) ? Object.keys(tables) : [];
-  if (names.includes(PAGES_TABLE)) return [`tables.${PAGES_TABLE}: the database has this name; choose another one`];
-  return names.length < FIRST_TABLES_MAX ? [] : [`tables: at most ${FIRST_TABLES_MAX - 1} fit beside a database`];
+  const taken = Object.entries({ tables, operations, queries }).flatMap(([section, declared]) =>
+    OWN_NAMES.filter((name) => isRecord(declared) && name in declared).map(
+      (name) => `${section}.${name}: the database has this name; choose another one`,
+    ),
+  );
+  const isFull = isRecord(tables) && Object.keys(tables).length === FIRST_TABLES_MAX;
+  return isFull ? [...taken, `tables: at most ${FIRST_TABLES_MAX - 1} fit beside a database`] : taken;
 }
 
 /** The declaration with the table of pages, and with a digest of all that decides their content. */
@@ -46,7 +51,7 @@ export function withDatabase(declaration: ModuleDeclaration, database: Database 
     ...declaration,
     tables: { ...declaration.tables, [PAGES_TABLE]: PAGES_DECLARATION },
     rows: { ...declaration.rows, [PAGES_TABLE]: "operator" },
-    database: toHex(sha256(encodeUtf8(JSON.stringify(facts)))),
+    database: sha256(JSON.stringify(facts)),
   };
 }
 

@@ -26,10 +26,11 @@ type Write = { readonly key: string; readonly value: Uint8Array };
 /** Returns what executes these writes as one block. */
 type Store = (writes: readonly Write[]) => () => void;
 
-export function processorUsOf(work: () => void): number {
-  const before = process.cpuUsage();
+/** Without the threads that compile. */
+function processorUsOf(work: () => void): number {
+  const before = process.threadCpuUsage();
   work();
-  const { user, system } = process.cpuUsage(before);
+  const { user, system } = process.threadCpuUsage(before);
   return user + system;
 }
 

@@ -36,6 +36,8 @@ export const ON_DENO: readonly string[] = [
   "test/ledger/state_root.test.ts",
   "test/node/builder/file_thread.test.ts",
   "test/command/",
+  "test/sqlite/hidden_state.test.ts",
+  "test/sqlite/statements.test.ts",
   "test/node/embedded/",
   "test/node/history/thread.test.ts",
   "test/node/ingress/",

@@ -37,7 +37,7 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   command: { values: ["types"], typesOnly: [] },
   node: { values: UP_TO_NODE, typesOnly: [] },
   client: { values: ["types", "crypto"], typesOnly: [] },
-  sqlite: { values: ["types", "crypto", "command"], typesOnly: [] },
+  sqlite: { values: ["types", "crypto", "storage", "command"], typesOnly: [] },
   replicate: { values: ["types", "crypto", "client"], typesOnly: [] },
   "command/sdk": { values: [...UP_TO_NODE, "client"], typesOnly: [] },
   chaos: { values: [...UP_TO_NODE, "client", "sqlite"], typesOnly: [] },

@@ -27,6 +27,7 @@ import { runBuilderScript, runValidatorScript } from "../node/validator_script.t
 import { MODULES } from "../support/modules.ts";
 import { createNativeClient } from "../support/native_client.ts";
 import { createFolder } from "./folder.ts";
+import { untilStatus, withoutEarlyBlocks } from "./state_sync.ts";
 
 t.setTimeout(300_000);
 
@@ -34,18 +35,6 @@ const SOURCE = blocksOf("docs/build/applications.md").find(({ language }) => lan
 
 const runScript = (script: string, ...args: string[]) =>
   promisify(execFile)(process.execPath, scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, script), args), { cwd: PROJECT_ROOT });
-
-/** These few blocks would overtake the snapshot, so none arrives before its pages are requested. */
-const withoutEarlyBlocks: typeof createNetwork = async (options) => {
-  const network = await createNetwork(options);
-  const { request } = network;
-  let isLoading = false;
-  const delayed: typeof request = async (peer, wanted, bounds) => {
-    isLoading ||= wanted.type === "parts";
-    return wanted.type === "blocks" && !isLoading ? { type: "blocks", blocks: [], openings: [] } : request(peer, wanted, bounds);
-  };
-  return Object.assign(network, { request: delayed });
-};
 
 t.test("genesis --application: a validator starts only with the declaration that genesis names", async (t) => {
   const { path, write } = createFolder(t);
@@ -135,12 +124,3 @@ t.test("testnet --application: a builder runs it too, and --data resumes it with
 t.test("the script of init: a sealed claim during a partition is proved by the validator that was cut off", async (t) => {
   t.match((await runScript("examples/names_network.ts")).stdout, /proved at height \d+: ada -> https:\/\/example\.org/);
 });
-
-type Status = { readonly finalHeight: number; readonly oldestHeight: number };
-
-async function untilStatus(url: string, isReached: (status: Status) => boolean): Promise<Status> {
-  for (; ; await new Promise((resolve) => setTimeout(resolve, 50))) {
-    const status = (await (await fetch(`${url}/v1/status`)).json()) as Status;
-    if (isReached(status)) return status;
-  }
-}

@@ -155,6 +155,19 @@ t.test("QL7: deep nesting fails the statement before it reaches the end of the r
   t.match(run(`${"SELECT * FROM (".repeat(800)}SELECT 1${")".repeat(800)}`).error, { name: "SqlError" });
 });
 
+t.test("QL6: a write counts each page and each record that it changes", async (t) => {
+  const { act, run } = await open();
+  run("INSERT INTO tags VALUES (NULL, ?)", "a".repeat(800));
+  const workOf = (text) =>
+    act((db, { work }) => {
+      const before = work.left;
+      db.run("UPDATE tags SET tag = ?", text);
+      return before - work.left;
+    }).value;
+  const [one, all] = [workOf(`b${"a".repeat(799)}`), workOf("c".repeat(800))];
+  t.equal(all - one, 7);
+});
+
 t.test("QL8: a write beyond the limit fails as tableFull, and deleting makes room", async (t) => {
   const { chain, rows, run } = await open({ mebibytesMax: 1 });
   const add = () => run("INSERT INTO tags VALUES (NULL, zeroblob(300000))").result;

@@ -1,7 +1,10 @@
 /** DM11 On real processes a workload sees what a client sees: the tables as a validator's RPC has lately listed them. */
 
+import type { CallRoute } from "../../../client/route_caller.ts";
+import { concatBytes } from "../../../types/bytes.ts";
+import { PAGE_BYTES } from "../../../types/modules/database.ts";
 import type { ModuleApi } from "../../../types/modules/declaration.ts";
-import { type CopiedState, copyOf, type Row, rowOf, WORKLOAD_ROWS_MAX } from "./state.ts";
+import { type CopiedState, copyOf, ownTablesOf, type Row, type Rows, rowOf, WORKLOAD_ROWS_MAX, withSqlRows } from "./state.ts";
 
 export interface RemoteOptions {
   /** Of the validators that serve now. */
@@ -13,6 +16,10 @@ export interface RemoteOptions {
 /** After a reading, for each of its requests. So large tables are read less often. */
 const PAUSE_MS = 40;
 const REQUEST_DEADLINE_MS = 1_000;
+const DATABASE_BYTES_MAX = 32 * 2 ** 20;
+/** So much of a database counts as one request. */
+const REQUEST_BYTES = 2 ** 15;
+const DRAWN_ROWS = 100;
 
 /** The returned function gives the newest copy at once, and starts the next reading if that is due. So nothing runs once it is no longer
  *  called. A validator that is behind or does not respond changes nothing. */
@@ -30,7 +37,7 @@ export function followRemoteState(api: ModuleApi, { urls, hasWorkload }: RemoteO
     const rpc = createRpc({ baseUrl, deadlineMs: REQUEST_DEADLINE_MS });
     const rows: Record<string, Row[]> = {};
     let [{ height }, requests] = [state, 0];
-    for (const table of Object.values(api.tables)) {
+    for (const table of ownTablesOf(api)) {
       const own: Row[] = [];
       let after: string | undefined;
       for (let page = 0; page === 0 || (after !== undefined && page < pagesMax); page++) {
@@ -42,8 +49,27 @@ export function followRemoteState(api: ModuleApi, { urls, hasWorkload }: RemoteO
       }
       rows[table.name] = own.slice(0, WORKLOAD_ROWS_MAX);
     }
+    if (api.database !== undefined) return requests + (await readDatabaseBeside(rows, rpc.call));
     state = copyOf(api, { height, timeMs: 0, rows });
     return requests;
+  }
+
+  /** Returns the number of requests. Once the file is too large, the workload goes on with the last copy. */
+  async function readDatabaseBeside(rows: Rows, call: CallRoute): Promise<number> {
+    const { readDatabase } = await import("../../../client/modules/database_file.ts");
+    const parts: Uint8Array[] = [];
+    const onPart = (part: Uint8Array, fileBytes: number): boolean => fileBytes <= DATABASE_BYTES_MAX && parts.push(part) > 0;
+    const answer = await readDatabase(call, { api, minHeight: state.height, patienceMs: 0, onPart });
+    if (!answer.ok) return 1;
+    if (parts.length === 0) return Number.POSITIVE_INFINITY;
+    const file = concatBytes(parts);
+    const pageOf = (page: number): Uint8Array => file.subarray(page * PAGE_BYTES, (page + 1) * PAGE_BYTES);
+    state = copyOf(api, {
+      height: answer.value.height,
+      timeMs: 0,
+      rows: withSqlRows(rows, pageOf, hasWorkload ? WORKLOAD_ROWS_MAX : DRAWN_ROWS),
+    });
+    return Math.ceil(file.length / REQUEST_BYTES);
   }
 
   return () => {

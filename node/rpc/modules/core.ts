@@ -15,6 +15,7 @@ export interface ModulesCore extends ModuleService, Pick<ServiceContext, "chainI
   readonly replies: Replies;
   /** NM6: the milliseconds that queries may still take. */
   readonly queryTime: Budget;
+  readonly noteProofAwaited?: ServiceContext["noteProofAwaited"];
   /** Called when a module's query throws. The client sees only "queryFailed". */
   readonly onQueryFailure: (failure: { readonly query: string; readonly message: string }) => void;
 }

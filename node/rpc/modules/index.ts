@@ -37,6 +37,7 @@ function start(context: ServiceContext): ModulesCore {
     chainId,
     ledger,
     certified,
+    noteProofAwaited: context.noteProofAwaited,
     loadModules,
     catalog,
     isValidator: own !== undefined,

@@ -13,6 +13,7 @@ import { keyOfEvents } from "../../history/module_events.ts";
 import { badRequest, busy, failureResponse, moduleInactive, notFound } from "../http/errors.ts";
 import { type MountedRoutes, type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
+import { serveDatabase } from "./database.ts";
 import { serveDeposits } from "./deposits.ts";
 import { encodeRoute } from "./encode.ts";
 import { serveGas } from "./gas.ts";
@@ -40,6 +41,7 @@ export function moduleRoutes(core: ModulesCore): MountedRoutes {
 }
 
 const derivedRoutes = (served: Served): ServedRoute[] => [
+  ...(served.api.database === undefined ? [] : [serveDatabase(served.api, served)]),
   ...Object.values(served.api.tables).flatMap((table) => tableRoutes(served, table)),
   ...Object.values(served.api.queries).map((query) => queryRoute(served, query, undefined)),
   ...Object.values(served.api.operations).map((operation) => encodeRoute(served.api, operation)),
