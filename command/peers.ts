@@ -36,7 +36,7 @@ export const O1JS = {
 export const PEERS: readonly Peer[] = [
   O1JS,
   { name: "@typeberry/native", version: "0.5.1-4e90642", use: "the erasure code of blobs", isExact: true, moduleId: 17 },
-  { name: "@sqlite.org/sqlite-wasm", version: "3.53.4-build2", use: "an application's SQL database", isExact: true },
+  { name: "@sqlite.org/sqlite-wasm", version: "3.55.0-build1", use: "an application's SQL database", isExact: true },
   { name: "assemblyscript", version: "0.28.21", use: "compiling programs" },
   { name: "jspurefix", version: "5.11.4", use: "the FIX gateway" },
   { name: "fast-xml-parser", version: "5.12.2", use: "bank statements in XML" },

@@ -31,6 +31,7 @@ export const LIMITS = {
   attachedFiles: [7, 0],
   patternBytes: [8, 256],
   triggerDepth: [10, 32],
+  parserDepth: [12, 500],
 } as const;
 
 /** The numbers of `sqlite3_set_authorizer`. */
@@ -40,8 +41,8 @@ export const ACTIONS = {
   insert: 18, pragma: 19, read: 20, select: 21, update: 23, alterTable: 26, reindex: 27, function: 31, recursive: 33,
 } as const;
 
-/** Returns why the action is refused, or undefined. `subject` is its table, pragma or function. */
-export type Authorizer = (action: number, subject: string) => string | undefined;
+/** Returns why the action is refused, or undefined. `subject` is its table, pragma or function, and `column` what it reads. */
+export type Authorizer = (action: number, subject: string, column: string) => string | undefined;
 
 const HANDLER_ACTIONS: ReadonlySet<number> = new Set(
   (["delete", "insert", "read", "select", "update", "function", "recursive"] as const).map((name) => ACTIONS[name]),

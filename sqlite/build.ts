@@ -4,18 +4,18 @@ import { sha256 } from "../crypto/application_hash.ts";
 import { I32, I64, metered, TICKS_AT, unsigned } from "./metering.ts";
 
 export const ENGINE_PACKAGE = "@sqlite.org/sqlite-wasm";
-export const ENGINE_VERSION = "3.53.4-build2";
-export const ENGINE_SHA256 = "2ee8f3dab694532afc8840e07703127287662d08b74e6ff50491ce63f00d5752";
+export const ENGINE_VERSION = "3.55.0-build1";
+export const ENGINE_SHA256 = "179b9ead9276152427a51ff88a9e670fb35a13ff432713f9fdf0a4788ecdb3b5";
 
 /** Byte addresses. Below `variables` lie constants. From `unused` to `lastVariables` lie two buffers that only the package's JavaScript
  *  uses. The stack grows down from `heap` to `stack`, and the word at `heapEndAt` says how far the heap has grown. */
 export const LAYOUT = {
-  variables: 90_448,
-  unused: 104_768,
-  lastVariables: 258_320,
-  stack: 263_360,
-  heap: 787_648,
-  heapEndAt: 104_424,
+  variables: 92_080,
+  unused: 106_336,
+  lastVariables: 263_984,
+  stack: 269_104,
+  heap: 793_392,
+  heapEndAt: 106_088,
 } as const;
 
 type Call = (...input: (number | bigint)[]) => number;

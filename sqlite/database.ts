@@ -10,7 +10,7 @@ import { migrate } from "./migration.ts";
 export interface SqliteOptions {
   /** The most that the file may grow to, from 1 to 4,096 MiB. 1,024 when left out. A node needs up to three times as much memory. */
   readonly mebibytesMax?: number;
-  /** The tables that the script may drop, or leave with fewer rows. */
+  /** The tables that the script may drop, delete from, or replace without copying. */
   readonly discards?: readonly string[];
 }
 

@@ -15,9 +15,12 @@ export interface Statement {
 
 const OK = 0;
 const DENY = 1;
+const FULL = 13;
 const ROW = 100;
 const DONE = 101;
 const ERROR_CODES: Readonly<Record<number, SqlErrorCode>> = { 18: "tooBig", 19: "constraint", 20: "constraint" };
+/** SQLite reports these limits as ordinary errors. */
+const LIMIT_MESSAGE = /^(too many |at most |Recursion limit|[\w /]+ too (deep|large|complex)\b)/;
 const TYPES = { integer: 1, real: 2, text: 3, null: 5 } as const;
 const CONFIG = { pageCache: 7, memoryStatistics: 9, lookaside: 13, foreignKeys: 1002, stablePlans: 1007 } as const;
 const READ_WRITE_CREATE = 6;
@@ -72,8 +75,9 @@ export class Engine {
   *statementsOf(sql: string): Generator<Statement> {
     const { exports: c, words } = this.machine;
     if (sql.includes("\0")) throw new SqlError("error", "SQL cannot hold a zero character; pass such text as a value");
+    if (!sql.isWellFormed()) throw new SqlError("error", "the SQL is not well-formed Unicode");
     const [start, length] = this.machine.addText(sql);
-    for (let next = start; next < start + length; ) {
+    for (let next = start; next < start + length;) {
       this.#refusal = undefined;
       this.#check(c.sqlite3_prepare_v2(this.#connection, next, -1, this.#out, this.#out + 4));
       const at = words[this.#out >>> 2] as number;
@@ -156,13 +160,13 @@ export class Engine {
   #restrict(refused: readonly SqlRow[]): void {
     const { machine } = this;
     const { exports: c } = machine;
-    const [message] = machine.addText("a column's default calls a function that is not allowed");
+    const [message] = machine.addText("the schema calls a function that is not allowed");
     const to = pointersTo(c, {
       authorize: ["iiiiiii", (_: number, action: number, first: number, second: number) => this.#authorize(action, first, second)],
       refuse: ["viii", (context: number) => c.sqlite3_result_error(context, message, -1)],
     });
     this.#refusedFunctions = new Set(refused.map(({ name }) => name as string));
-    // The authorizer does not see a column's default, so the functions are replaced too.
+    // The authorizer does not see a generated column that ALTER TABLE adds, so the functions are replaced too.
     for (const { name, narg } of refused) {
       const count = Math.max(-1, narg as number);
       this.#check(c.sqlite3_create_function(this.#connection, machine.addText(name as string)[0], count, UTF8, 0, to.refuse, 0, 0));
@@ -179,7 +183,9 @@ export class Engine {
     this.machine.spend(VALUE_TICKS);
     const subject = this.machine.textAt(action === ACTIONS.function ? second : first);
     const isRefusedCall = action === ACTIONS.function && this.#refusedFunctions.has(subject);
-    const refusal = isRefusedCall ? `the function ${subject}() is not allowed` : this.authorizer(action, subject);
+    const refusal = isRefusedCall
+      ? `the function ${subject}() is not allowed`
+      : this.authorizer(action, subject, action === ACTIONS.read ? this.machine.textAt(second) : "");
     this.#refusal ??= refusal;
     return refusal === undefined ? OK : DENY;
   }
@@ -187,7 +193,10 @@ export class Engine {
   #check(code: number): void {
     if (code === OK || code === DONE) return;
     if (this.#refusal !== undefined) throw new SqlError("refused", this.#refusal);
-    throw new SqlError(ERROR_CODES[code] ?? "error", this.machine.textAt(this.machine.exports.sqlite3_errmsg(this.#connection)));
+    // The file's own limit ends the call later (QL8), so SQLite can lack only row ids.
+    if (code === FULL) throw new SqlError("tooBig", "the table has no row id left");
+    const message = this.machine.textAt(this.machine.exports.sqlite3_errmsg(this.#connection));
+    throw new SqlError(ERROR_CODES[code] ?? (LIMIT_MESSAGE.test(message) ? "tooBig" : "error"), message);
   }
 
   #bind(at: number, index: number, given: unknown): number {
@@ -205,6 +214,7 @@ export class Engine {
     if (typeof value !== "string" && !(value instanceof Uint8Array))
       throw new SqlError("error", `value ${index} is not null, a number, a bigint, a boolean, a string or a Uint8Array`);
     if (value.length > VALUE_BYTES_MAX) throw new SqlError("tooBig", "string or blob too big");
+    if (typeof value === "string" && !value.isWellFormed()) throw new SqlError("error", `value ${index} is not well-formed Unicode`);
     machine.spend(VALUE_BYTE_TICKS * value.length);
     if (typeof value === "string") return c.sqlite3_bind_text(at, index, ...machine.addText(value), 0);
     const copy = c.malloc(value.length + 1);

@@ -39,6 +39,9 @@ export class FileSystem {
   #file: PageFile | undefined;
   #isSchemaOnly = false;
   #pageCount: number | undefined;
+  /** The header's counter of changes, which here counts the writes that have drawn a random number (QL2). */
+  #draws = 0;
+  #hasDrawn = false;
   readonly #heldPages: number[] = [];
   #held = new Uint32Array(HELD_PAGES_KEPT * PAGE_WORDS);
 
@@ -51,6 +54,8 @@ export class FileSystem {
     this.#file = file;
     this.#isSchemaOnly = isSchemaOnly;
     this.#pageCount = undefined;
+    this.#draws = 0;
+    this.#hasDrawn = false;
     this.#heldPages.length = 0;
     if (this.#held.length > HELD_PAGES_KEPT * PAGE_WORDS) this.#held = new Uint32Array(HELD_PAGES_KEPT * PAGE_WORDS);
   }
@@ -90,8 +95,7 @@ export class FileSystem {
       remove: ["iiii", () => OK],
       exists: ["iiiii", (_: number, __: number, ___: number, at: number) => setWord(at, 0)],
       path: ["iiiii", (_: number, __: number, ___: number, at: number) => void bytes.set([100, 0], at)],
-      // SQLite draws row ids at random once the largest one is taken. With a constant seed it would run out of them.
-      seed: ["iiii", (_: number, __: number, at: number) => setLong(at, this.#timeMs)],
+      seed: ["iiii", (_: number, __: number, at: number) => setLong(at, this.#timeMs) + setWord(at + 8, this.#draw())],
       now: ["iii", (_: number, at: number) => setLong(at, this.#timeMs + EPOCH_MS)],
     });
     // The structs sqlite3_io_methods and sqlite3_vfs.
@@ -123,11 +127,19 @@ export class FileSystem {
     return this.#file === undefined || this.#isSchemaOnly ? 0 : this.#file.timeMs;
   }
 
+  /** SQLite draws row ids at random once the largest one is taken, and gives up after 100. So no two writes may have the same seed. */
+  #draw(): number {
+    this.#countPages();
+    this.#hasDrawn = true;
+    return this.#draws;
+  }
+
   #countPages(): number {
     if (this.#file === undefined) return 0;
     if (this.#pageCount === undefined) {
       this.#readPage(0, this.#scratch, 0);
       this.#pageCount = pageCountOf(this.#scratchBytes);
+      this.#draws = this.#scratch[COUNTER] as number;
     }
     return this.#pageCount;
   }
@@ -157,8 +169,7 @@ export class FileSystem {
     (this.#file as PageFile).read(page, target, at);
     if (page !== 0 || !this.#isSchemaOnly || target[at + PAGE_COUNT] === 0) return;
     target[at + PAGE_COUNT] = ANY_PAGE_COUNT >>> 24;
-    target[at + FREE_LIST] = 0;
-    target[at + FREE_PAGES] = 0;
+    for (const word of [FREE_LIST, FREE_PAGES, COUNTER, COUNTER_AGAIN]) target[at + word] = 0;
   }
 
   #hold(page: number, from: number): number {
@@ -169,11 +180,8 @@ export class FileSystem {
       this.#held = larger;
     }
     this.#held.set(this.#host.words.subarray(from >>> 2, (from >>> 2) + PAGE_WORDS), at);
-    // Nobody reads the counter, and with it every write would change the first page.
-    if (page === 0) {
-      this.#held[at + COUNTER] = 0;
-      this.#held[at + COUNTER_AGAIN] = 0;
-    }
+    // With SQLite's own counter, every write would change the first page.
+    if (page === 0) for (const word of [COUNTER, COUNTER_AGAIN]) this.#held[at + word] = this.#draws + Number(this.#hasDrawn);
     return OK;
   }
 }

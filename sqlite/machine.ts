@@ -73,11 +73,11 @@ export class Machine {
     this.files.begin(file, isSchemaOnly);
     try {
       const value = body();
-      return { value, work: this.#workSince(ticks, image) };
+      return { value, work: this.#workSince(ticks) };
     } catch (thrown) {
       const error = isTrap(thrown) ? this.#explainTrap() : thrown;
       if (!(error instanceof SqlError)) throw error;
-      return { error, work: error === OUT_OF_MEMORY ? Number.POSITIVE_INFINITY : this.#workSince(ticks, image) };
+      return { error, work: error === OUT_OF_MEMORY ? Number.POSITIVE_INFINITY : this.#workSince(ticks) };
     }
   }
 
@@ -112,10 +112,9 @@ export class Machine {
     this.words[(TICKS_AT >>> 2) + 1] = Math.floor(ticks / 2 ** 32);
   }
 
-  #workSince(ticks: number, image: Image): number {
+  #workSince(ticks: number): number {
     if (this.#ticks < 0) return Number.POSITIVE_INFINITY;
-    const grown = this.#heapEnd - LAYOUT.heap - image.heap.length;
-    return Math.ceil((ticks - this.#ticks + TICKS_PER_NEW_BYTE * grown) / TICKS_PER_WORK);
+    return Math.ceil((ticks - this.#ticks) / TICKS_PER_WORK);
   }
 
   /** C code may read memory that it has not written, so what the last run has left on the stack and the heap is cleared too. */
@@ -144,6 +143,12 @@ export class Machine {
 
   /** QL2: the environment is empty. Every other import leads to files, clocks or time zones. */
   #importOf(name: string): unknown {
+    if (name === "emscripten_resize_heap")
+      return (end: number) => {
+        this.spend(TICKS_PER_NEW_BYTE * ((end >>> 0) - this.#heapEnd));
+        if (this.#ticks < 0 || end >>> 0 > MEMORY_BYTES) throw OUT_OF_MEMORY;
+        return 1;
+      };
     if (name === "environ_get") return () => 0;
     if (name === "environ_sizes_get")
       return (countAt: number, bytesAt: number) => {
@@ -152,9 +157,7 @@ export class Machine {
         return 0;
       };
     return () => {
-      throw name === "emscripten_resize_heap"
-        ? OUT_OF_MEMORY
-        : new SqlError("refused", "SQL cannot use the host's time zone, clock or files");
+      throw new SqlError("refused", "SQL cannot use the host's time zone, clock or files");
     };
   }
 }

@@ -5,8 +5,8 @@
 export const TICKS_AT = 512;
 export const DEPTH_AT = 520;
 export const STACK_LOW_AT = 524;
-/** So many of the engine's frames take a fraction of any runtime's own stack. */
-export const DEPTH_MAX = 600;
+/** Above what SQLite's own 1,000 levels of JSON take, so that a stored value can be read from any statement. */
+export const DEPTH_MAX = 2_400;
 
 /** A call or a round of a loop counts its instructions, up to this many. A longer body has branches, and runs only a part of them. */
 const WEIGHT_MAX = 63;
@@ -16,7 +16,7 @@ const SECTION = { type: 1, function: 3, code: 10 } as const;
 const OP = {
   unreachable: 0x00, block: 0x02, loop: 0x03, if: 0x04, end: 0x0b, br: 0x0c, brIf: 0x0d, brTable: 0x0e, return: 0x0f, call: 0x10,
   callIndirect: 0x11, localGet: 0x20, localTee: 0x22, globalGet: 0x23, globalSet: 0x24, i32Load: 0x28, i64Load: 0x29, i32Store: 0x36,
-  i64Store: 0x37, lastStore: 0x3e, i32Const: 0x41, i64Const: 0x42, f32Const: 0x43, f64Const: 0x44, i32LtU: 0x49, i32GtU: 0x4b,
+  i64Store: 0x37, lastStore: 0x3e, memorySize: 0x3f, i32Const: 0x41, i64Const: 0x42, f32Const: 0x43, f64Const: 0x44, i32LtU: 0x49, i32GtU: 0x4b,
   i64LtS: 0x53, i32Add: 0x6a, i32Sub: 0x6b, i64Sub: 0x7d, i64ExtendU: 0xad, lastNumeric: 0xc4, prefix: 0xfc,
 } as const;
 const MEMORY_COPY = 10;
@@ -82,7 +82,9 @@ function meteredBody(body: Uint8Array, { parameters, result }: Signature, stackF
     // Each byte that is copied or filled counts one tick.
     if (op === OP.prefix && detail >= MEMORY_COPY)
       code.push(OP.localTee, ...length, ...spending([OP.localGet, ...length, OP.i64ExtendU], ticks));
-    if (op === OP.return) code.push(OP.br, ...unsigned(weights.length - 1));
+    // The allocator then asks the host whenever its heap grows.
+    if (op === OP.memorySize) code.push(...ZERO);
+    else if (op === OP.return) code.push(OP.br, ...unsigned(weights.length - 1));
     else for (let at = start; at < input.at; at++) code.push(body[at] as number);
     if (op === OP.loop) openWeight();
     else if (op === OP.block || op === OP.if) weights.push(weight);

@@ -29,6 +29,7 @@ import type { Liability } from "./funds.ts";
 import { decoded, type Handlers, implement, type Migration, type ModuleState } from "./interface.ts";
 import { findReplacesMistakes, migrateAll } from "./migration.ts";
 import { findReplyMistakes, replying, withReplyEvent } from "./replies.ts";
+import { fittedOutput, withFittedOutputs } from "./sql_output.ts";
 
 type Tables = Named<TableDeclaration>;
 type None = Record<never, never>;
@@ -218,6 +219,7 @@ export function defineApplication<
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
   const handlers = { execute, respond, activate, beginBlock, endBlock, invariants, liabilities };
   Object.assign(handlers, databaseHandlersOf(database, version, previous));
+  if (database !== undefined) Object.assign(handlers, { respond: withFittedOutputs(respond, sections.queries ?? {}) });
   const tables = mapValues(sections.tables ?? ({} as Tables), (table) => ({ ...table, ordered: table.ordered ?? true }));
   const events = withReplyEvent(sections.events, { replies, previous });
   const next = defineModule(withDatabase({ ...declaration, tables, events } as ModuleDeclaration, database, previous));
@@ -252,6 +254,7 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
     const { db, tables, migrateFrom } = openDatabase(handlers, module);
     const context = (): HookContext => ({ height: block.height, timeMs: block.timeMs, tables, bank, emit, work, db, parameters, members });
     const { execute, respond = {}, activate, beginBlock, endBlock, invariants = {}, liabilities } = handlers;
+    const fit: typeof fittedOutput = handlers.database === undefined ? (_, output) => output : fittedOutput;
     const hasHookWork = module.changes.pricedWork && costsIn(api).hookWork !== undefined;
     const start = ({ fromApi: _, ...migration }: Migration): void => {
       migrateFrom(migration.fromVersion);
@@ -267,7 +270,7 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
           name,
           contained(
             replying(module, { name, shape: api.replies?.[name] }, (input, reply) =>
-              handler(input, { ...context(), sender: module.sender.id, reply }),
+              handler(input, { ...context(), sender: module.sender.id, reply: (value) => reply(fit(api.replies?.[name], value)) }),
             ),
           ),
         ),

@@ -11,10 +11,11 @@ import { FIRST_RULES_PARAMETERS, type Genesis } from "../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { type MemberOperation, signedMemberRequestCodec } from "../../types/members/member_request.ts";
-import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { Layout, ModuleApi, QueryApi, Values } from "../../types/modules/declaration.ts";
 import type { ModuleEvent } from "../../types/modules/event.ts";
 import { createLayout, encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
+import { findOutputError } from "../../types/modules/output.ts";
 import { droppedVersionText } from "../../types/modules/replacement.ts";
 import { localErrorsOf } from "../../types/modules/result_codes.ts";
 import { revisionModuleOf } from "../../types/modules/revision.ts";
@@ -110,6 +111,8 @@ export class Run {
     if (error !== undefined) throw new TypeError(`${api.name}.${name}: ${error}`);
     const result = this.module.query(name, input);
     if (!result.ok) throw new Error(`${api.name}.${name} failed: ${result.message}`);
+    const misfit = findOutputError(api.queries[name] as QueryApi, result.output);
+    if (misfit !== undefined) throw new TypeError(`${api.name}.${name} returned an output that a node would refuse: ${misfit}`);
     return result.output;
   }
 

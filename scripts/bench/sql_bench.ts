@@ -122,6 +122,7 @@ export const SLOW_STATEMENTS: Readonly<Record<string, string>> = {
   replace: each("replace(a, substr(a, 250000) || i, '')"),
   trim: each("trim(a, replace(substr(a, 450000), 'a', 'b') || i || 'a')"),
   concat: each("length(CAST(a || i AS BLOB))"),
+  allocating: `SELECT concat_ws(printf('%.*c', 250000, 'a')${", NULL".repeat(990)})`,
   compare: each("a || i = a COLLATE NOCASE"),
   floats: each("printf('%!.20g', i / 7.0) + pow(1.0001, i % 99) + sin(i * 1e300)"),
   division: each("9223372036854775807 / i / i % i % i / i / i / i % i"),

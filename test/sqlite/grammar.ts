@@ -64,7 +64,7 @@ const OTHERS = [
   "DROP TABLE t0",
   "SELEC 1",
   "SELECT * FROM nowhere",
-  "INSERT INTO lucky (line) VALUES (1)",
+  "SELECT * FROM lucky",
   "INSERT INTO log (line) VALUES (datetime())",
   "INSERT INTO v0 (id, a) VALUES (1, 2)",
   "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n",
@@ -101,7 +101,9 @@ export function schemaOf(seed: number): string {
   return `${TABLES.map(tableOf).join("\n")}
     CREATE VIEW v0 AS SELECT t0.id, t0.a, t2.b, t2.c FROM t0 LEFT JOIN t2 USING (id);
     CREATE TRIGGER v0_on INSTEAD OF INSERT ON v0 BEGIN INSERT INTO log (line) VALUES (new.a); END;
-    CREATE TABLE lucky (line, luck DEFAULT (random()));
+    CREATE VIEW lucky AS SELECT random();
+    ALTER TABLE t2 ADD CONSTRAINT other CHECK (a IS NOT 14);
+    ${pick("", "ALTER TABLE t2 DROP CONSTRAINT other;", "ALTER TABLE t1 ALTER b SET NOT NULL;", "ALTER TABLE t2 ALTER a DROP NOT NULL;")}
     CREATE TABLE log (id INTEGER PRIMARY KEY, line);
     INSERT INTO log VALUES (9223372036854775807, 'from now on SQLite draws row ids at random')`;
 }
@@ -190,7 +192,8 @@ export function statementOf(seed: number): { sql: string; values: unknown[]; fun
       () => "v0",
       () =>
         `(SELECT x.id, x.a, y.b, y.c FROM ${pick(TABLES)} x ${pick(JOINS)} ${pick(TABLES)} y ON x.${pick(COLUMNS)} = y.${pick(COLUMNS)})`,
-      () => `(SELECT id, key AS a, atom AS b, fullkey AS c FROM ${pick(["json_each", "json_tree"])}(${json()}))`,
+      () =>
+        `(SELECT id, key AS a, atom AS b, fullkey AS c FROM ${pick(["json_each", "json_tree", "jsonb_each", "jsonb_tree"])}(${json()}))`,
       () => `(SELECT id, a, b, c FROM t0 ${pick(["UNION", "UNION ALL", "INTERSECT", "EXCEPT"])} SELECT id, a, b, c FROM ${pick(TABLES)})`,
       () =>
         `(WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < ${small()}) SELECT i AS id, i * 1.1 AS a, i % 7 AS b, NULL AS c FROM n)`,

@@ -13,7 +13,7 @@ import { compareLedgers } from "./hidden_state.ts";
 t.setTimeout(300_000);
 
 /** Of the results, work and pages of 500 statements each, on every runtime. If one changes, stored chains no longer replay (QL11). */
-const RECORDED = ["d3ffd44203eeade9", "9bf78323c585b56d", "82dfacb33a3a390e", "57c191e71b94a8b3", "b6c7f66d71595ccd", "536bac31aa090dda"];
+const RECORDED = ["3eec81948c2ea717", "e1b06481bf7f225a", "9a6f77dac4195ac3", "120f807b057f9e1e", "7fc4ee9586ec2838", "9b099d79fdced5f8"];
 
 const seen = { outcomes: {}, functions: new Set() };
 

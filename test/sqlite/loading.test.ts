@@ -52,7 +52,7 @@ t.test("without the package, an application with a database says what to install
     symlinkSync(join(PROJECT_ROOT, "node_modules", name), join(path, "node_modules", name));
   const program = write("main.js", 'import { findEngine } from "./sqlite/find_engine.ts"; findEngine();');
   await t.rejects(promisify(execFile)(process.execPath, [program], { cwd: path, env: {} }), {
-    stderr: /needs @sqlite\.org\/sqlite-wasm 3\.53\.4-build2; run "npm install --save-exact/,
+    stderr: /needs @sqlite\.org\/sqlite-wasm 3\.55\.0-build1; run "npm install --save-exact/,
   });
 });
 

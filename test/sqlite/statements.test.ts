@@ -2,12 +2,15 @@
 
 import t from "tap";
 import { SLOW_STATEMENTS } from "../../scripts/bench/sql_bench.ts";
-import { defineApplication } from "../../scripts/entries/engine.ts";
+import { defineApplication, t as types } from "../../scripts/entries/engine.ts";
 import { SqlError, sqlite } from "../../scripts/entries/sqlite.ts";
+import { LAYOUT } from "../../sqlite/build.ts";
+import { sharedEngine } from "../../sqlite/engine.ts";
 import { pageOfRow, readOnlyFile } from "../../types/modules/database.ts";
+import { queryOnPages } from "../../types/modules/page_query.ts";
 import { openLab, versionOf } from "./chain.ts";
 
-const NOTES = `CREATE TABLE notes (id INTEGER PRIMARY KEY, text UNIQUE); CREATE TABLE lucky (id, luck DEFAULT (random()));
+const NOTES = `CREATE TABLE notes (id INTEGER PRIMARY KEY, text UNIQUE); CREATE VIEW lucky AS SELECT random();
   CREATE TABLE tags (note REFERENCES notes ON DELETE CASCADE, tag)`;
 const FOREVER = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)";
 const open = (options = {}, more = {}) => openLab(versionOf(NOTES, options, more));
@@ -34,11 +37,13 @@ t.test("values come back as they were bound", async (t) => {
     [2n ** 63n, "tooBig"],
     ["a".repeat(2 ** 20 + 1), "tooBig"],
     [undefined, "error"],
+    ["a\ud800", "error"],
     [Number.NaN, "error"],
     [{}, "error"],
   ];
   for (const [value, code] of wrong) t.match(run("SELECT ?", value).error, { name: "SqlError", code });
   t.match(run("SELECT ?, ?", 1).error, { message: "the statement takes 2 values, and got 1" });
+  t.match(run("SELECT '\ud800'").error, { message: /not well-formed/ });
 });
 
 t.test("get, all and run; a write that is read with get runs to its end", async (t) => {
@@ -57,12 +62,36 @@ t.test("get, all and run; a write that is read with get runs to its end", async 
   ]);
 });
 
+t.test("an output gets the types that it declares", async (t) => {
+  const row = { done: types.bool, amount: types.u128, note: types.optional(types.string), size: types.nullable(types.u8) };
+  const select = "SELECT 1 AS done, 5 AS amount, NULL AS note, NULL AS size";
+  const queries = { both: { input: {}, output: { ...row, all: types.list(types.object(row), 9) } } };
+  const application = versionOf(
+    NOTES,
+    {},
+    {
+      queries: { ...queries, wrong: { input: {}, output: { done: types.bool } } },
+      respond: { both: (_, { db }) => ({ ...db.get(select), all: db.all(select) }), wrong: (_, { db }) => db.get("SELECT 2 AS done") },
+      replies: { act: row },
+    },
+  );
+  const { chain, act } = await openLab(application);
+  const fitted = { done: true, amount: 5n, size: null };
+  t.strictSame(chain.queries.both({}), { ...fitted, all: [fitted] });
+  const state = { height: 1, timeMs: 0, parameters: {}, pageOf: (page) => pageOfRow(chain.tables.sqlPages.get({ page })) };
+  t.strictSame(queryOnPages(application.handlers, { name: "both", input: {} }, state).output, { ...fitted, all: [fitted] }, "if proven");
+  act((db, { reply }) => reply(db.get(select)));
+  t.match(chain.reply, fitted);
+  t.throws(() => chain.queries.wrong({}), /lab\.wrong returned an output that a node would refuse: done: /);
+});
+
 t.test("QL2: now is the block's time, and row ids do not run out after the largest one", async (t) => {
   const { chain, act, run } = await open();
   chain.advance(86_400_123);
   t.equal(act((db) => db.get("SELECT strftime('%Y-%m-%dT%H:%M:%fZ') AS now").now).value, new Date(chain.timeMs).toISOString());
   run("INSERT INTO notes VALUES (?, 'last')", 2n ** 63n - 1n);
-  for (let at = 0; at < 110; at++) if (run("INSERT INTO notes (text) VALUES (?)", at).value !== 1) t.fail(`insert ${at}`);
+  const inOneBlock = act((db) => Array.from({ length: 300 }, () => db.run("INSERT INTO notes (text) VALUES (NULL)")));
+  t.strictSame(inOneBlock.value, new Array(300).fill(1));
 });
 
 t.test("QL4: a failed statement changes nothing, and the handler goes on", async (t) => {
@@ -104,7 +133,7 @@ t.test("QL4: a handler cannot change the schema, reach the host or call a functi
   for (const sql of refused) t.match(run(sql).error, { code: "refused" }, sql);
   for (const table of ["sqlite_stmt", "sqlite_dbpage", "dbstat", "bytecode('SELECT 1')", "tables_used('SELECT 1')"])
     t.match(run(`SELECT * FROM ${table}`).error, { message: /^no such table/ }, table);
-  t.match(run("INSERT INTO lucky (id) VALUES (1)").error, { message: /default calls a function that is not allowed/ });
+  t.match(run("SELECT * FROM lucky").error, { code: "refused" });
   t.match(run("DELETE FROM sqlite_schema").error, { message: /may not be modified/ });
   for (const sql of ["", "SELECT 1; SELECT 2"]) t.match(run(sql).error, { message: "give exactly one statement" });
   t.match(run("DELETE FROM notes\0 WHERE id = 1").error, { message: /zero character/ });
@@ -135,6 +164,14 @@ t.test("QL5: a statement without a bound on its work still ends at the bound on 
   t.strictSame((await open()).rows("SELECT 1 AS one"), [{ one: 1 }]);
 });
 
+t.test("QL5: a statement gets no memory that it cannot pay for", async (t) => {
+  await open();
+  const { machine, unopened } = sharedEngine();
+  const { work } = machine.run({ image: unopened, file: undefined, workMax: 1_024 }, () => machine.exports.malloc(200 * 2 ** 20));
+  t.equal(work, Infinity);
+  t.ok(machine.words[LAYOUT.heapEndAt / 4] < 2 ** 20, "the next statement has nothing to clear");
+});
+
 t.test("QL5: a hook's statement may use the margin beyond hookWork", async (t) => {
   const endBlock = ({ db, work }) => {
     while (work.left > 0) db.run(`${FOREVER} INSERT INTO tags SELECT NULL, i FROM n LIMIT 100`);
@@ -149,10 +186,39 @@ t.test("QL7: deep nesting fails the statement before it reaches the end of the r
   const nested = (depth) => "[".repeat(depth) + "]".repeat(depth);
   t.strictSame(rows("SELECT json_valid(?) AS valid", nested(200)), [{ valid: 1 }]);
   t.strictSame(rows(`SELECT ${"abs(".repeat(90)}1${")".repeat(90)} AS one`), [{ one: 1 }]);
-  t.match(run("SELECT json(?)", nested(900)).error, { code: "tooBig", message: /nested too deeply/ });
+  const deepest = ["json(?1)", "json_pretty(?1)", "json_set(?1, '$.a', 1)", "json_patch(?1, ?1)", "(SELECT count(*) FROM json_tree(?1))"];
+  for (const call of deepest) {
+    for (const json of [nested(500), nested(1_000), `${'{"a":'.repeat(1_000)}1${"}".repeat(1_000)}`])
+      t.notMatch(run(`SELECT ${"length(".repeat(20)}${call}${")".repeat(20)}`, json).error?.message ?? "", /nested too deeply/, call);
+  }
+  const chained = Array.from({ length: 3_000 }, (_, at) => `c${at + 1} AS (SELECT * FROM c${at})`);
+  const { result, error } = run(`WITH c0 AS (SELECT 1), ${chained.join()} SELECT * FROM c3000`);
+  t.ok(result === "workExceeded" || error.code === "tooBig");
   t.match(run("SELECT json_set('{}', ?, 1)", `$${".a".repeat(50_000)}`).error, { name: "SqlError" });
-  t.match(run("SELECT ? LIKE ?", "a".repeat(20_000), "%a".repeat(10_000)).error, { message: /pattern too complex/ });
+  t.match(run("SELECT ? LIKE ?", "a".repeat(20_000), "%a".repeat(10_000)).error, { code: "tooBig", message: /pattern too complex/ });
   t.match(run(`${"SELECT * FROM (".repeat(800)}SELECT 1${")".repeat(800)}`).error, { name: "SqlError" });
+});
+
+t.test("QL7: each limit fails the statement as tooBig", async (t) => {
+  const { run } = await openLab(
+    versionOf(`CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO counted VALUES (9223372036854775807);
+      CREATE TABLE links (id INTEGER PRIMARY KEY, parent REFERENCES links ON DELETE CASCADE);
+      ${FOREVER} INSERT INTO links SELECT i, nullif(i - 1, 0) FROM n LIMIT 40`),
+  );
+  const beyond = {
+    value: "SELECT zeroblob(1048577)",
+    row: "INSERT INTO links VALUES (99, zeroblob(1048576))",
+    text: `SELECT '${"a".repeat(2 ** 17)}'`,
+    expression: `SELECT 1${" + 1".repeat(100)}`,
+    parentheses: `SELECT ${"(".repeat(600)}1${")".repeat(600)}`,
+    union: `SELECT 1${" UNION SELECT 1".repeat(100)}`,
+    join: `SELECT 1 FROM links${", links".repeat(64)}`,
+    cascade: "DELETE FROM links WHERE id = 1",
+    pattern: `SELECT 'a' GLOB '${"a".repeat(257)}'`,
+    rowId: "INSERT INTO counted VALUES (NULL)",
+  };
+  for (const [name, sql] of Object.entries(beyond)) t.match(run(sql).error, { code: "tooBig" }, name);
+  t.match(run("SELECT json_extract('{}', 'too deep')").error, { code: "error" });
 });
 
 t.test("QL6: a write counts each page and each record that it changes", async (t) => {

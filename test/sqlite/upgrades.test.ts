@@ -35,6 +35,8 @@ t.test("QL9: a script runs before activate and keeps the rows; a new chain runs 
 
 const KEEPING = {
   "a rebuilt table that others refer to": rebuilding("SELECT * FROM notes"),
+  "a copy with the same columns": rebuilding("SELECT * FROM notes").replace(" NOT NULL) STRICT", ")"),
+  "new constraints": "ALTER TABLE notes ALTER text SET NOT NULL; ALTER TABLE tags ADD CONSTRAINT short CHECK (length(tag) < 9)",
   "a table that is renamed, copied and dropped": "ALTER TABLE tags RENAME TO old; CREATE TABLE tags AS SELECT * FROM old; DROP TABLE old",
   "a table of its own that it drops again": "CREATE TABLE helper (a); INSERT INTO helper VALUES (1); DROP TABLE helper",
   "a written table that is renamed": "INSERT INTO empty VALUES (1); ALTER TABLE empty RENAME TO full; ALTER TABLE tags DROP tag",
@@ -55,8 +57,15 @@ const FAILING = [
   ["DROP TABLE empty", /it drops the table empty/],
   ["ALTER TABLE tags RENAME TO old; DROP TABLE old", /it drops the table tags/],
   ["DROP TABLE tags; CREATE TABLE tags (note, tag, more)", /keeps 0 of the 2 rows of tags/],
+  [
+    "DROP TABLE tags; CREATE TABLE tags (note, tag); INSERT INTO tags VALUES (1, 1), (2, 2)",
+    /replaces tags without copying its column note/,
+  ],
+  [rebuilding("SELECT id, '' FROM notes"), /replaces notes without copying its column text/],
+  [`UPDATE notes SET text = upper(text); ${rebuilding("SELECT id, '' FROM notes")}`, /without copying its column text/],
+  ["DELETE FROM tags; INSERT INTO tags VALUES (1, 1), (2, 2)", /keeps 0 of the 2 rows of tags/],
   ["DELETE FROM TAGS", /keeps 0 of the 2 rows of tags/],
-  ["UPDATE OR REPLACE notes SET id = 1 WHERE id = 2", /keeps 2 of the 3 rows of notes/],
+  ["UPDATE OR REPLACE notes SET id = 1 WHERE id = 2", /keeps 2 of the 3 rows of notes/, { discards: ["tags"] }],
   [rebuilding("SELECT * FROM notes WHERE id <> 2"), /keeps 2 of the 3 rows of notes/],
   [rebuilding("SELECT id + 10, text FROM notes"), /rows of tags refer to rows that no longer exist/],
   ["DELETE FROM notes WHERE id = 1", /keeps 1 of the 2 rows of tags/, { discards: ["notes"] }],
@@ -67,6 +76,9 @@ const FAILING = [
     (script) => [script, /a script cannot use/],
   ),
   ["CREATE TABLE a (b CHECK (b > random()))", /random\(\) is not allowed/],
+  ["CREATE TABLE a (b DEFAULT (random()))", /random\(\) is not allowed/],
+  ["ALTER TABLE notes ADD b AS (jsonb(id))", /non-deterministic functions prohibited/],
+  ["ALTER TABLE notes ADD CHECK (id < 3)", /constraint failed/],
 ];
 
 t.test("QL9, QL10: a script that fails or loses rows drops the plan, and the old version goes on", async (t) => {
@@ -92,6 +104,36 @@ t.test("QL10: discards allows the loss; the database itself goes only with repla
   t.strictSame(other.rows("SELECT name FROM sqlite_schema"), [{ name: "notes" }]);
 });
 
+t.test("QL10: a rebuilt table must keep its indexes and triggers, and keeps its counter", async (t) => {
+  const [index, trigger] = [
+    "CREATE UNIQUE INDEX once ON p (no);",
+    "CREATE TRIGGER fixed BEFORE UPDATE ON p BEGIN SELECT raise(ABORT, 'no'); END;",
+  ];
+  const columns = "(id INTEGER PRIMARY KEY AUTOINCREMENT, no)";
+  const first = versionOf(
+    `CREATE TABLE p ${columns}; ${index} ${trigger} INSERT INTO p (no) VALUES (1), (2), (3); DELETE FROM p WHERE id = 3`,
+  );
+  const rebuilt = (select) => `CREATE TABLE q ${columns}; INSERT INTO q SELECT ${select} FROM p; DROP TABLE p; ALTER TABLE q RENAME TO p;`;
+  async function upgraded(script, options = {}) {
+    const lab = await openLab(first);
+    lab.chain.upgrade(versionOf(script, options, { previous: first }));
+    return lab.act((db) => db.get("INSERT INTO p (no) VALUES (9) RETURNING id").id).value;
+  }
+  await t.rejects(upgraded(rebuilt("id, no") + trigger), /without the index once/);
+  await t.rejects(upgraded(rebuilt("id, no") + index), /without the trigger fixed/);
+  await t.rejects(upgraded(rebuilt("id, no") + trigger, { discards: ["p"] }), /without the index once/);
+  t.equal(await upgraded(`DROP TRIGGER fixed; ${rebuilt("id, no")} ${index}`), 4);
+});
+
+t.test("QL7: the deepest JSON that a sender can store does not fail a later script", async (t) => {
+  const first = versionOf("CREATE TABLE docs (doc CHECK (json_valid(doc)))");
+  const { chain, rows, run } = await openLab(first);
+  const stored = [594, 1_000, 1_001].map((depth) => run("INSERT INTO docs VALUES (?)", "[".repeat(depth) + "]".repeat(depth)));
+  t.match(stored, [{ value: 1 }, { value: 1 }, { error: { code: "constraint" } }]);
+  chain.upgrade(versionOf("ALTER TABLE docs ADD size DEFAULT 0 CHECK (size >= 0)", {}, { previous: first }));
+  t.strictSame(rows("SELECT count(size) AS n FROM docs"), [{ n: 2 }]);
+});
+
 t.test("QL8: a version raises the limit, and a lower one loses nothing", async (t) => {
   const small = versionOf(FIRST, { mebibytesMax: 1 });
   const { chain, run } = await openLab(small);
@@ -114,5 +156,5 @@ t.test("QL11: the declaration's hash covers scripts and options, also of earlier
   ];
   t.equal(new Set(versions.map(declarationHashOf)).size, versions.length);
   t.equal(declarationHashOf(declarationFromJson(declarationToJson(previous)).api), declarationHashOf(previous));
-  t.equal(previous.database, "13d77b423504928e593892d837fa6d1b7ccd4d9ffc280d04b203d2285c2e33b8", "stored chains name this digest");
+  t.equal(previous.database, "236de79d515efda94ee2c65450370941d93f42a521b49a014db76acb5b294a18", "stored chains name this digest");
 });
