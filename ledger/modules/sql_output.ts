@@ -15,9 +15,12 @@ export function withFittedOutputs(respond: Named<(input: never, context: never) 
 
 /** A schema may be of another copy of the package, so this reads its JSON Schema. What does not fit stays, for the caller's check. */
 export function fittedOutput<Output>(shape: Shape | undefined, output: Output): Output {
-  return shape === undefined || !isRecord(output) ? output : (fitted(t.object(shape).jsonSchema, output) as Output);
+  if (shape === undefined || !isRecord(output)) return output;
+  if (!jsonSchemas.has(shape)) jsonSchemas.set(shape, t.object(shape).jsonSchema);
+  return fitted(jsonSchemas.get(shape), output) as Output;
 }
 
+const jsonSchemas = new WeakMap<Shape, unknown>();
 const AMOUNT_PATTERN = t.u128.jsonSchema.pattern;
 
 function fitted(schema: unknown, value: unknown): unknown {
