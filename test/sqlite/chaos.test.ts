@@ -1,0 +1,32 @@
+/** `chaos` runs an application with a database on real processes. */
+
+import { join } from "node:path";
+import process from "node:process";
+import t from "tap";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
+import { GATE_ENVIRONMENT } from "../../scripts/gate/environment.ts";
+import { runProcess } from "../../scripts/gate/processes.ts";
+import { writeWallet } from "./wallet.ts";
+
+t.setTimeout(600_000);
+
+async function chaos(file) {
+  const args = scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts/chaos.ts"), [
+    "--application",
+    file,
+    "--scenario",
+    "all_killed",
+    "--json",
+  ]);
+  const plan = { command: process.execPath, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: 240_000 };
+  const { exitCode, stdout } = await runProcess(plan);
+  return { code: exitCode, ...JSON.parse(stdout.trim().split("\n").at(-1)).scenarios[0] };
+}
+
+t.test("QL1: the database survives the kill of all validators, and inputs come from its rows", async (t) => {
+  t.match(await chaos(writeWallet(t)), { code: 0, ok: true, operations: { results: { "wallet.annotate": { ok: Number } } } });
+});
+
+t.test("a broken invariant in SQL fails the run", async (t) => {
+  t.match(await chaos(writeWallet(t, { isFaulty: true })), { code: 129, violations: [{ detail: /wallet\.conserved does not hold/ }] });
+});
