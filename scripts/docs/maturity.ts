@@ -61,6 +61,7 @@ const OTHER_PARTS: readonly OtherPart[] = [
   ["closed networks", "docs/operate/closed-network.md", "beta"],
   ["the SDK", "docs/build/client.md", "stable"],
   ["applications", "docs/build/applications.md", "beta"],
+  ["SQL in applications", "docs/reference/sql.md", "beta"],
   ["a node inside your program", "docs/build/embedded-node.md", "beta"],
   ["your own state machine", "docs/build/cluster-alone.md", "beta"],
   ["the dashboard", "docs/build/dashboard.md", "beta"],

@@ -119,7 +119,7 @@ export function statementOf(seed: number): { sql: string; values: unknown[]; fun
   const functions = [];
   const bound = (value) => `?${values.push(value)}`;
   const small = () => bound(random.below(40));
-  const value = () => bound(valueOf(random));
+  const value = () => bound(drawValue(random));
   const json = () =>
     one(
       () => `'{"a":[1,2.5,{"b":null}],"c":"é"}'`,
@@ -268,7 +268,7 @@ const EDGES = [
   "c3a9",
 ];
 
-function valueOf({ below, real, bytes }) {
+function drawValue({ below, real, bytes }) {
   const kind = below(10);
   if (kind < 3) return EDGES[below(EDGES.length)];
   if (kind < 6) return kind === 5 ? (real() - 0.5) * 1_000 : below(40);

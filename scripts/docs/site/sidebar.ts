@@ -55,7 +55,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Reference",
     pages: [
       ...inFolder("reference", "commands configuration genesis genesis-template runtimes"),
-      ...inFolder("reference", "sdk modules transfers result-codes costs"),
+      ...inFolder("reference", "sdk sql modules transfers result-codes costs"),
       ...inFolder("reference", "http rpc transactions gateway"),
       ...inFolder("reference", "node resources metrics deployments signer plans successor-chain"),
       ...inFolder("reference", "faults strategies"),
