@@ -12,7 +12,7 @@ export const PROVEN_PAGES_MAX = 2_048;
 const PAGE_RECORDS_BYTES_MAX = 2_048;
 const NODES_BYTES_MAX = 4 * 1024 * 1024;
 
-const response = t.object({
+export const pageProof = t.object({
   version: t.u16.describe("Of the application in that state."),
   fromHeight: t.u64.describe("Of the plan that activated that version."),
   parameters: t.hex(PARAMETERS_BYTES_MAX).describe("As that plan encodes them."),
@@ -20,12 +20,12 @@ const response = t.object({
   recordCount: t.u32.describe("Of the table of pages."),
   pages: t
     .list(t.object({ page: t.u32, records: t.hex(PAGE_RECORDS_BYTES_MAX) }), PROVEN_PAGES_MAX)
-    .describe("The pages that the query has read, ascending, each as the records of its table entry."),
+    .describe("The pages that were read, ascending, each as the records of its table entry."),
   nodes: t.hex(NODES_BYTES_MAX).describe("The Merkle nodes from those records up to the state root."),
   ...certifiedHeader,
 });
 
-export type PageProof = Infer<typeof response>;
+export type PageProof = Infer<typeof pageProof>;
 
 /** FF14: an input that is named `fast` keeps its parameter. */
 export const queryTakesFast = (query: QueryApi): boolean => !Object.hasOwn(query.input, "fast");
@@ -43,5 +43,5 @@ export const queryProofRouteOf = ({ name }: Pick<ModuleApi, "name">, query: Quer
       unprovable: `the query reads more than ${PROVEN_PAGES_MAX} pages, or something outside the database`,
       busy: "queries have used up their share of the node's time",
     },
-    response,
+    response: pageProof,
   });

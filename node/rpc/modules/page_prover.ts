@@ -26,41 +26,45 @@ export function proveQuery(
   handlers: PageHandlers,
   query: { readonly name: string; readonly input: Values },
 ): ProvedQuery {
+  const { api, planned, meta } = module;
+  const prover = createPageProver(module);
+  const view = new DataView(meta.buffer, meta.byteOffset);
+  const [height, timeMs] = [getLong(view, 4 * META.height), getLong(view, 4 * META.timeMs)];
+  const parameters = api.parameters.decode(planned.parameters, 0) as Values;
+  const result = queryOnPages(handlers, query, { height, timeMs, parameters, pageOf: prover.pageOf });
+  if (prover.isOverLimit()) return { ok: false, reason: "tooManyPages" };
+  return result.ok ? { ...result, proof: prover.prove() } : result;
+}
+
+/** `prove` covers the pages that `pageOf` has given. That throws a RangeError for a page that cannot be proven. */
+export function createPageProver(module: FrozenModule) {
   const { api, planned, fromHeight, meta } = module;
   const declared = api.tables[PAGES_TABLE] as TableApi;
   const table = module.tables[declared.number] as FrozenTable;
   const read = new Map<number, Uint8Array>();
+  const isOverLimit = (): boolean => read.size > PROVEN_PAGES_MAX;
 
   function pageOf(page: number): Uint8Array {
     const records = read.get(page) ?? concatBytes(slotsOfPage(declared, page).map((slot) => new Uint8Array(table.record(slot).buffer)));
     read.set(page, records);
-    const bytes = read.size > PROVEN_PAGES_MAX ? undefined : pageInRecords(declared, { page, records });
+    const bytes = isOverLimit() ? undefined : pageInRecords(declared, { page, records });
     if (bytes === undefined) throw new RangeError(`page ${page} cannot be proven`);
     return bytes;
   }
 
-  // A proof has at least one page, also if the handler runs no statement.
+  function prove(): Omit<PageProof, "header" | "certificate"> {
+    const pages = Array.from(read, ([page, records]) => ({ page, records })).sort((left, right) => left.page - right.page);
+    const slots = pages.flatMap(({ page }) => slotsOfPage(declared, page));
+    const nodes = concatBytes([
+      ...pathsOf(slots, tableLayoutOf(declared).treeDepth, siblingReaderOf(table, slots)),
+      ...module.pathOf([MODULE_LEAVES.settings, MODULE_LEAVES.tables + declared.number], { withMeta: false }),
+    ]);
+    return { version: api.version, fromHeight, parameters: planned.parameters, meta, recordCount: table.count, pages, nodes };
+  }
+
+  // A proof has at least one page, also if nothing is read.
   pageOf(0);
-  const view = new DataView(meta.buffer, meta.byteOffset);
-  const [height, timeMs] = [getLong(view, 4 * META.height), getLong(view, 4 * META.timeMs)];
-  const result = queryOnPages(handlers, query, {
-    height,
-    timeMs,
-    parameters: api.parameters.decode(planned.parameters, 0) as Values,
-    pageOf,
-  });
-  if (read.size > PROVEN_PAGES_MAX) return { ok: false, reason: "tooManyPages" };
-  if (!result.ok) return result;
-  const pages = Array.from(read, ([page, records]) => ({ page, records })).sort((left, right) => left.page - right.page);
-  const slots = pages.flatMap(({ page }) => slotsOfPage(declared, page));
-  const nodes = concatBytes([
-    ...pathsOf(slots, tableLayoutOf(declared).treeDepth, siblingReaderOf(table, slots)),
-    ...module.pathOf([MODULE_LEAVES.settings, MODULE_LEAVES.tables + declared.number], { withMeta: false }),
-  ]);
-  return {
-    ...result,
-    proof: { version: api.version, fromHeight, parameters: planned.parameters, meta, recordCount: table.count, pages, nodes },
-  };
+  return { pageOf, prove, isOverLimit };
 }
 
 /** A frozen table gives whole paths. Each node that is asked for lies on the path of the first or the last slot of a run. */

@@ -19,6 +19,7 @@ import { encodeRoute } from "./encode.ts";
 import { serveGas } from "./gas.ts";
 import { NOT_CERTIFIED } from "./not_certified.ts";
 import { proveQuery } from "./page_prover.ts";
+import { sqlRowsRoute } from "./sql_rows.ts";
 import { upgradeRoutes } from "./upgrades.ts";
 
 /** One version of a module. Its handlers run only while it is the active one. */
@@ -46,6 +47,7 @@ const derivedRoutes = (served: Served): ServedRoute[] => [
   ...Object.values(served.api.queries).map((query) => queryRoute(served, query, undefined)),
   ...Object.values(served.api.operations).map((operation) => encodeRoute(served.api, operation)),
   ...Object.values(served.api.database === undefined ? {} : served.api.queries).map((query) => queryProofRoute(served, query)),
+  ...(served.api.database === undefined ? [] : [sqlRowsRoute(served.api, served)]),
   ...[undefined, ...ownEventsOf(served.api)].map((event) => eventsRoute(served, event)),
   ...(replyEventOf(served.api) === undefined ? [] : [served.replies.routeOf(served.api)]),
 ];
