@@ -16,13 +16,13 @@ const SVG = "docs/images/chaos-console.svg";
 
 const OPTIONS = {
   out: { type: "string", value: "DIR", about: "also write PNGs of every page there: light, dark and at a phone's width" },
-  svg: { type: "string", value: "FILE", about: `where to write the chaos console (${SVG}); the trading screen goes beside it` },
+  svg: { type: "string", value: "FILE", about: `where to write the chaos console (${SVG}); the others go beside it` },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
 const USAGE = helpOf(OPTIONS, {
   usage: "npm run screenshots -- [options]",
-  about: "Starts testnets, and draws the trading screen and the chaos console as SVGs. Needs Chromium on the PATH.",
+  about: "Starts testnets, and draws the trading screen, the chaos console and an application's page as SVGs. Needs Chromium on the PATH.",
   examples: ["npm run screenshots -- --out /tmp/screenshots"],
   notes: "Install the Liberation fonts or Arial first: the SVG is laid out with their metrics.",
 });

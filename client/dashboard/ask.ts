@@ -1,7 +1,7 @@
 /** Requests to the origin that served the page. */
 
 import { NOT_SERVED } from "../../types/rpc/missing.ts";
-import { isOfNode, refusalOf, request } from "../http.ts";
+import { isOfNode, type RpcFailure, refusalOf, request } from "../http.ts";
 
 const DEADLINE_MS = 5_000;
 
@@ -9,19 +9,26 @@ const DEADLINE_MS = 5_000;
 export type Lookup =
   { readonly type: "found"; readonly json: unknown } | { readonly type: "absent" } | { readonly type: "failed"; readonly why: string };
 
-export const NO_RESPONSE = "does not respond";
+const NO_RESPONSE = "does not respond";
+export const UNREADABLE = "gives a response that this page cannot read";
 
 export async function lookUp(url: string, signal?: AbortSignal): Promise<Lookup> {
   const answer = await request((to, init) => fetch(to, init), { url, body: undefined, deadlineMs: DEADLINE_MS, signal });
-  if (!answer.ok) return { type: "failed", why: NO_RESPONSE };
+  if (!answer.ok) return { type: "failed", why: whyFailed(answer.failure) };
   const { httpStatus, json } = answer.value;
   if (httpStatus < 300) return { type: "found", json };
   const refusal = refusalOf(answer.value);
-  // A testnet responds in the place of a validator that is down.
-  if (refusal.type !== "refused" || !isOfNode(refusal) || refusal.code === "unreachable") return { type: "failed", why: NO_RESPONSE };
   // The chain cannot have a thing whose name is malformed.
-  const isAbsent = (httpStatus === 404 || httpStatus === 400) && refusal.code !== NOT_SERVED;
-  return isAbsent ? { type: "absent" } : { type: "failed", why: `refuses to answer (${refusal.message})` };
+  const isAbsent = isOfNode(refusal) && (httpStatus === 404 || httpStatus === 400) && !("code" in refusal && refusal.code === NOT_SERVED);
+  return isAbsent ? { type: "absent" } : { type: "failed", why: whyFailed(refusal) };
+}
+
+/** It follows the node's name in a sentence. */
+export function whyFailed(failure: RpcFailure): string {
+  if (failure.type === "malformed") return UNREADABLE;
+  // A testnet responds in the place of a validator that is down.
+  const isRefusal = failure.type === "refused" && isOfNode(failure) && failure.code !== "unreachable";
+  return isRefusal ? `refuses to answer (${failure.message})` : NO_RESPONSE;
 }
 
 /** The JSON of a successful response, and otherwise undefined. For callers that conclude nothing from undefined. */

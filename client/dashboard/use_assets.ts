@@ -4,7 +4,7 @@ import { useEffect } from "preact/hooks";
 import { type AssetCatalog, fetchAssetCatalog } from "../catalog.ts";
 import { nodeLacks } from "../http.ts";
 import { type CallRoute, createRouteCaller } from "../route_caller.ts";
-import { NO_RESPONSE } from "./ask.ts";
+import { whyFailed } from "./ask.ts";
 import { noteFailure } from "./source.tsx";
 import { createStore, useStore } from "./store.ts";
 import { watch } from "./watch.ts";
@@ -27,7 +27,7 @@ export function useAssets(node: string | undefined): AssetCatalog | undefined {
       if (signal.aborted) return true;
       if (response.ok) known.set(response.value);
       else if (nodeLacks(response)) known.set(known.value ?? { feeAsset: 0, assets: [] });
-      noteFailure(request, known.value === undefined ? NO_RESPONSE : undefined);
+      noteFailure(request, response.ok || known.value !== undefined ? undefined : whyFailed(response.failure));
       return response.ok;
     };
     const end = watch({ topics: [], onPushed: () => false, poll, everyMs: CATALOG_EVERY_MS });

@@ -18,7 +18,7 @@ export interface ScreenshotOptions {
   /** Starts the testnet for the pictures of the trading screen. */
   readonly startVenue: () => Promise<{ readonly testnet: Testnet } & AsyncDisposable>;
   readonly chromium: string;
-  /** For the chaos console. The trading screen goes beside it. */
+  /** For the chaos console. The other SVGs go beside it. */
   readonly svgFile: string;
   /** Undefined: only the SVGs are made. */
   readonly pngDirectory: string | undefined;
@@ -28,6 +28,7 @@ export interface ScreenshotOptions {
 type Shoot = (name: string) => Promise<void>;
 
 const DESK = { width: 1_280, height: 800 };
+const LOW = { width: 1_280, height: 660 };
 const WIDE = { width: 1_440, height: 900 };
 const PHONE = { width: 390, height: 844 };
 const WAIT_MS_MAX = 90_000;
@@ -37,6 +38,8 @@ const ONE_CUT_OFF_MS = 6_000;
 /** Charts are drawn again a frame or two after a change of size or colours. */
 const REDRAW_MS = 400;
 const SVG_BYTES_MAX = 200_000;
+const APPLICATION_SVG = "application-page.svg";
+const APPLICATION_TITLE = "The page of an application: a table whose rows the browser has verified, and a form for each operation";
 const TRADING_SVG = "trading-screen.svg";
 const TRADING_TITLE = "The trading screen: candles, the order book, the order ticket, and a position that the browser has verified";
 /** Candles of one second fill the chart in this time. */
@@ -49,6 +52,30 @@ export async function takeScreenshots(options: ScreenshotOptions): Promise<void>
   await addSvgExport(browser);
   await drawTrading(browser, options);
   await drawChaos(browser, options);
+  await drawApplication(browser, options);
+}
+
+async function drawApplication(browser: BrowserContext, options: ScreenshotOptions): Promise<void> {
+  options.print("starting a testnet with the application of init");
+  await using testnet = await startTestnet({ application: join(PROJECT_ROOT, "examples", "names.ts") });
+  await using page = await browser.newPage();
+  await page.setViewportSize(LOW);
+  await page.goto(await testnet.openDashboard());
+  await openPage(page, "names");
+  const send = async (operation: string, fields: Readonly<Record<string, string>>, said: RegExp): Promise<void> => {
+    const form = page.getByRole("form", { name: operation, exact: true });
+    for (const [name, text] of Object.entries(fields)) await form.getByLabel(name).fill(text);
+    await form.getByRole("button", { name: "Send" }).click();
+    await form.getByText(said).waitFor();
+  };
+  for (const [account, name] of ["ada", "alan", "edsger", "grace", "leslie"].entries()) {
+    await page.getByLabel("Send as").selectOption(`${account}`);
+    await send("claim", { name, url: `https://${name}.example` }, /^Succeeded/);
+    await page.locator("tbody .seal.proven").nth(account).waitFor();
+  }
+  await send("release", { name: "ada" }, /^Failed/);
+  await saveSvg(page, { file: join(dirname(options.svgFile), APPLICATION_SVG), title: APPLICATION_TITLE }, options);
+  await shooterOf(page, options)("application");
 }
 
 async function drawChaos(browser: BrowserContext, options: ScreenshotOptions): Promise<void> {

@@ -1,5 +1,6 @@
 /** The commands that this page sent to the testnet, as they would be typed in a terminal, with their results. */
 
+import { useEffect } from "preact/hooks";
 import type { CommandResult, TestnetControl } from "../feed/testnet.ts";
 import { createStore, useStore } from "../store.ts";
 import { clockText } from "../words.ts";
@@ -33,6 +34,7 @@ export async function tell(control: TestnetControl, command: string): Promise<bo
 /** It floats over the page, since the transcript may be out of view. */
 export function Refusal() {
   const latest = useStore(refused);
+  useEffect(() => () => refused.set(undefined), []);
   if (latest === undefined) return null;
   return (
     <div class="refusal" role="alert">
@@ -59,7 +61,7 @@ export function Transcript({ name }: { readonly name: string | undefined }) {
       <ol aria-live="polite">
         {all.map(({ id, atMs, command, result }) => (
           <li key={id}>
-            <code class="command">{inTerminal(command, name)}</code>
+            <code class="command">{inTerminal(command.replace(/^help\b *(.*)/, "$1 --help").trim(), name)}</code>
             <Result result={result} />
             <time class="soft">{clockText(atMs).slice(0, 8)}</time>
           </li>

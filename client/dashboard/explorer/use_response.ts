@@ -2,7 +2,7 @@
  *  an item that is absent: it is reported to `source.tsx`, and repeated. */
 
 import { useEffect, useState } from "preact/hooks";
-import { lookUp } from "../ask.ts";
+import { lookUp, UNREADABLE } from "../ask.ts";
 import { after, whileSeen } from "../attention.ts";
 import { noteFailure } from "../source.tsx";
 
@@ -32,7 +32,7 @@ export function useResponse<Value>(
       setKnown({ url, value });
       // One failure may be a busy node.
       const isLost = failures > (value === undefined ? 0 : 1);
-      noteFailure(ending, isLost ? (found.type === "failed" ? found.why : "gives a response that this page cannot read") : undefined);
+      noteFailure(ending, isLost ? (found.type === "failed" ? found.why : UNREADABLE) : undefined);
       const againMs = everyMs ?? (fresh === undefined || fresh === null ? AGAIN_MS : undefined);
       if (againMs !== undefined) callOff = after(whileSeen(againMs), () => void look());
     };

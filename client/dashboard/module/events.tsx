@@ -1,6 +1,7 @@
 /** The latest events of a module, as one node reports them. */
 
 import { useState } from "preact/hooks";
+import { ownEventsOf } from "../../../types/modules/replies.ts";
 import { eventsRouteOf } from "../../../types/rpc/module_routes.ts";
 import { objectOf } from "../../json.ts";
 import { Missing } from "../explorer/facts.tsx";
@@ -13,7 +14,7 @@ import { Value } from "./values.tsx";
 
 export function Events({ module: { api, base } }: { readonly module: ShownModule }) {
   const [cursors, setCursors] = useState<readonly string[]>([]);
-  const hasEvents = Object.keys(api.events).length > 0;
+  const hasEvents = ownEventsOf(api).length > 0;
   const url = `${base}/events?count=${ROWS_PER_PAGE}${cursors.length === 0 ? "" : `&before=${encodeURIComponent(cursors.at(-1) ?? "")}`}`;
   const page = useResponse(hasEvents ? url : undefined, (json) => eventsRouteOf(api, undefined).response.read(json), POLL_MS);
   if (!hasEvents) return null;

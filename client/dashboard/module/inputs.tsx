@@ -20,17 +20,19 @@ export function Inputs({ fields, isOptional = false }: { readonly fields: Fields
 
 function Input({ name, field, isOptional }: { readonly name: string; readonly field: Field<unknown>; readonly isOptional: boolean }) {
   const { kind, jsonSchema } = field;
+  const isNumber = kind.type.startsWith("u");
   const choices = kind.type === "enum" ? kind.values : kind.type === "bool" ? ["false", "true"] : undefined;
   return (
-    <>
+    <div class="input">
+      {/* biome-ignore lint/a11y/noLabelWithoutControl: each branch is a control */}
       <label title={typeof jsonSchema.description === "string" ? jsonSchema.description : undefined}>
         {name}
         {choices === undefined ? (
           <input
             name={controlOf(name)}
-            placeholder={hintOf(field)}
+            placeholder={isNumber ? "a whole number" : hintOf(field)}
             list={kind.type === "account" ? ACCOUNTS_LIST : undefined}
-            inputMode={kind.type.startsWith("u") ? "numeric" : undefined}
+            inputMode={isNumber ? "numeric" : undefined}
             autocomplete="off"
             autocapitalize="off"
             spellcheck={false}
@@ -51,7 +53,7 @@ function Input({ name, field, isOptional }: { readonly name: string; readonly fi
           <option value="hex">as hex</option>
         </select>
       )}
-    </>
+    </div>
   );
 }
 

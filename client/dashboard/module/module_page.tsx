@@ -13,6 +13,7 @@ import { Events } from "./events.tsx";
 import { Operations } from "./operations.tsx";
 import { Queries } from "./queries.tsx";
 import type { ShownModule } from "./shown_module.ts";
+import { SqlTables } from "./sql_tables.tsx";
 import { Tables } from "./tables.tsx";
 import { Fields } from "./values.tsx";
 
@@ -53,6 +54,7 @@ export function Page({ feed, node, route: { name } }: PageProps) {
       </section>
       <div class="module" key={served.declarationHash}>
         <div>
+          {api.database !== undefined && <SqlTables module={module} />}
           <Tables module={module} />
           <Queries module={module} />
           <Events module={module} />

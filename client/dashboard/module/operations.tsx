@@ -12,6 +12,7 @@ import { ACCOUNTS_LIST, Inputs, typedIn } from "./inputs.tsx";
 import type { OperationTask, Sent } from "./send_operation.ts";
 import type { ShownModule } from "./shown_module.ts";
 import { valuesOf } from "./typed_values.ts";
+import { Fields } from "./values.tsx";
 
 const ACCOUNTS_MAX = 64;
 /** With more operations, only the first form starts open. */
@@ -86,7 +87,7 @@ interface FormProps {
   readonly seed: string | undefined;
 }
 
-function OperationForm({ module: { node, declaration }, operation: { name, fields }, seed }: FormProps) {
+function OperationForm({ module: { node, declaration, api }, operation: { name, fields }, seed }: FormProps) {
   const [outcome, setOutcome] = useState<Sent | "sending" | undefined>(undefined);
   const onSubmit = (event: SubmitEvent): void => {
     const read = valuesOf(fields, typedIn(event));
@@ -104,7 +105,10 @@ function OperationForm({ module: { node, declaration }, operation: { name, field
           Send
         </SendButton>
       </div>
-      <div role="status">{outcome === "sending" ? "Sending…" : outcome && <Result sent={outcome} />}</div>
+      <div role="status">
+        {outcome === "sending" ? "Sending…" : outcome && <Result sent={outcome} />}
+        {typeof outcome === "object" && outcome.reply && <Fields schemas={api.replies?.[name]} json={outcome.reply} />}
+      </div>
     </form>
   );
 }

@@ -21,7 +21,7 @@ export interface RowTask {
 }
 
 /** Another declaration is what an upgrade brings. */
-export const PROOF_REASONS = {
+const PROOF_REASONS = {
   malformed: "malformedProof",
   wrongRoot: "wrongRoot",
   wrongDeclaration: "changed",

@@ -1,6 +1,7 @@
 /** The declared tables of a module, with paging and search by key. The browser verifies each row that it shows. */
 
 import { useState } from "preact/hooks";
+import { PAGES_TABLE } from "../../../types/modules/database.ts";
 import type { Fields, TableApi } from "../../../types/modules/declaration.ts";
 import { KEY_PREFIX, PAGE_COUNT_MAX } from "../../../types/rpc/module_routes.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -38,8 +39,8 @@ interface Search {
 }
 
 export function Tables({ module }: { readonly module: ShownModule }) {
-  const { tables } = module.api;
-  const names = Object.keys(tables);
+  const { tables, database } = module.api;
+  const names = Object.keys(tables).filter((name) => database === undefined || name !== PAGES_TABLE);
   const [chosen, choose] = useState(names[0]);
   const table = tables[chosen ?? ""];
   if (table === undefined) return null;

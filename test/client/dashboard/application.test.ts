@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import t, { type Test } from "tap";
 import { initProject } from "../../../cli/init.ts";
+import { SQL } from "../../../cli/init_projects.ts";
 import { OWN_RUNTIME } from "../../../command/runtimes.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../scripts/docs/open_page.ts";
@@ -64,7 +65,7 @@ async function submit(page: Page, name: string, fields: Readonly<Record<string, 
   return ready === undefined ? "" : form.getByRole("status").filter({ hasText: ready }).textContent();
 }
 
-const provenRows = (page: Page) => page.locator("[aria-label=Tables] tbody tr:has(.seal.proven)");
+const provenRows = (page: Page) => page.locator("[aria-label$=ables] tbody tr:has(.seal.proven)");
 
 t.test("init: a form writes a row, and the browser verifies it", { skip }, async (t) => {
   const { directory } = initProject(join(createFolder(t).path, "project"));
@@ -124,5 +125,55 @@ t.test("an application's pages, prefixes, queries and events, also if it has the
       /lending\.post .*count 12.*Succeeded/,
       "an event leads to its transaction",
     );
+  });
+});
+
+t.test("init --sql: a form writes a row, the browser verifies it, and no page speaks of money", { skip }, async (t) => {
+  const { directory } = initProject(join(createFolder(t).path, "project"), SQL);
+  await using testnet = await startTestnet({ module: "consortium", application: join(directory, "permits.ts") });
+  await browse(t, testnet, "permits", async (page) => {
+    const tables = page.getByRole("region", { name: "SQL tables" });
+    await tables.getByRole("button", { name: "permits" }).click();
+    await tables.locator(".absent .seal.proven").waitFor();
+    t.same(await tables.locator("header button").allTextContents(), ["roles", "permits", "documents"]);
+    const key = { owner: "ada", title: "<i>boat</i>" };
+    t.match(await submit(page, "issue", key, /Succeeded/), /verified in your browser.*number1$/, "with its reply");
+    await provenRows(page).waitFor();
+    t.same((await provenRows(page).locator("th, td").allTextContents()).slice(0, 3), ["1", key.owner, key.title]);
+    await page.getByLabel("Send as").selectOption("1");
+    t.match(await submit(page, "revoke", key, /Failed/), "Failed: forbidden. Ask the issuer's administrator for a role.");
+    t.match(await submit(page, "list", { owner: "ada" }, /reports/), key.title);
+    await checkLayout(t, page);
+    await page.getByLabel("Send as").selectOption("0");
+    await submit(page, "attach", { ...key, name: "plan", body: "oak ".repeat(1_000) }, /Succeeded/);
+    await tables.getByRole("button", { name: "documents" }).click();
+    await submit(page, "Search documents", { permit: "1", name: "none" });
+    await tables.locator(".absent:has(.seal.proven)", { hasText: "No row has this key" }).waitFor();
+    await submit(page, "Search documents", { name: "plan" });
+    t.equal(await provenRows(page).locator("[data-head=body] small").textContent(), "4 kB");
+
+    // A node changes a row, and then leaves out the last page.
+    for (const lie of [
+      [/6f616b20/g, "656c6d20"],
+      [/,\{"page":\d+,"records":"\w+"\}\]/, "]"],
+    ] as const) {
+      await lieAbout(page, /\/database\/rows/, lie);
+      t.match(await tables.getByRole("alert").textContent(), /Invalid data from this node/);
+      t.equal(await tables.locator("tbody tr").count(), 0, "what is false is not shown");
+      await page.unrouteAll({ behavior: "wait" });
+      await provenRows(page).waitFor();
+    }
+    const texts = [await page.locator("body").textContent()];
+    for (const [path, ready] of [
+      [`account/${testnet.accounts[0].id}`, ".history li"],
+      ["", ".cards"],
+      ["module/consortium", "main h1"],
+      ["chaos", ".validator"],
+    ]) {
+      await page.goto(`${testnet.url}/#/${path}`);
+      await page.locator(ready).first().waitFor();
+      texts.push(await page.locator("body").textContent());
+    }
+    t.same(texts.join().match(/.{0,20}(faucet|funds|balance|\bfees?\b|deposit|asset|\bpaid).{0,20}/gi), null);
   });
 });

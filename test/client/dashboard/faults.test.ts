@@ -66,7 +66,7 @@ async function browse(t: Test, testnet: Testnet, use: (page: Page) => Promise<vo
   t.same(errors, []);
 }
 
-const open = (page: Page, path: string) => page.evaluate((hash) => void (location.hash = hash), `#/${path}`);
+const open = (page: Page, path: string) => page.evaluate((hash) => location.assign(hash), `#/${path}`);
 const numberIn = (text: string | null | undefined): number => Number(text?.replaceAll(",", ""));
 const sourceOf = async (page: Page): Promise<number> => Number(/\d+/.exec(await page.locator(".source option:checked").textContent())?.[0]);
 
@@ -188,7 +188,7 @@ async function checkExplorer(t: Test, page: Page, testnet: Testnet): Promise<voi
     await open(page, path);
     await page.getByText("v2 has not answered.").waitFor();
     t.match(await page.getByRole("alert").textContent(), /^v2 does not respond/, path);
-    t.notMatch(await page.locator("main").textContent(), /has no|does not know/);
+    t.notMatch(await page.locator("main").textContent(), /has no |does not know/);
   }
   await open(page, `block/${height}`);
   await search(hash);
@@ -217,7 +217,7 @@ async function checkConsole(t: Test, page: Page, testnet: Testnet): Promise<void
   const type = async (command: string): Promise<string> => {
     await input.fill(command);
     await input.press("Enter");
-    const entry = page.locator(".transcript li:first-child", { hasText: `testnet ${command}` });
+    const entry = page.locator(".transcript li:first-child", { hasText: command });
     return entry.locator("p, pre", { hasNotText: /^…$/ }).textContent();
   };
   t.match(await type("status"), /is final: height \d+.*validator +state/s);

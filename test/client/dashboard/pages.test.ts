@@ -23,6 +23,8 @@ const OWN: readonly Visit[] = [
   ["Explorer", "blocks", ROW],
   ["Faucet", "faucet", ".faucet"],
   ["Chaos", "chaos", ".validator"],
+  ["symbols", "module/symbols", "tbody .seal.proven"],
+  ["revision", "module/revision", "main h1"],
 ];
 const ON_ONE_CHAIN: Readonly<Record<string, Visit>> = {
   markets: ["Markets", "markets", ".asks button"],
@@ -131,7 +133,7 @@ async function checkNavigation(t: Test, page: Page, visits: readonly Visit[]): P
   await page.keyboard.press("Escape");
   t.same([await open.count(), await page.locator(":focus").textContent()], [0, "Trading"], "Escape closes it, and keeps the focus");
   await menu.click();
-  await page.locator("h1").click();
+  await page.locator("h1").click({ position: { x: 5, y: 5 } });
   t.equal(await open.count(), 0, "so does a click elsewhere");
 }
 
