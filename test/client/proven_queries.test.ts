@@ -4,10 +4,14 @@ import { join } from "node:path";
 import t from "tap";
 import { createClient, createGateway } from "../../client/index.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
+import { pageInRecords } from "../../crypto/page_proof.ts";
 import { withRevision } from "../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
+import { PAGES_TABLE } from "../../types/modules/database.ts";
 import { declarationFromJson, declarationToJson } from "../../types/modules/declaration_json.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
+import { pageProof } from "../../types/rpc/query_proof_route.ts";
+import { readRows } from "../../types/sqlite_file/rows.ts";
 import { application } from "../support/library_application.ts";
 import { jsonOf } from "../support/local_nodes.ts";
 import { startShopChain } from "../support/shop_chain.ts";
@@ -57,6 +61,26 @@ t.test("PQ1: a proven query gives the node's output, for joins, absence and coun
   const gateway = createGateway({ nodes: [node.rpcUrl], chainId });
   const behindGateway = connect({ url: "http://gateway.test", fetch: (url, init) => gateway.fetch(new Request(url, init)) });
   t.same((await behindGateway.find({ title: "book 9" }, PROVE)).value, { id: 9 });
+});
+
+t.test("PQ4: the node proves the few pages that hold some rows of a table, and refuses a bad request", async (t) => {
+  const ask = (query) => jsonOf(node, `modules/library/database/rows?${new URLSearchParams(query)}`);
+  async function rowsOf({ key = [], ...rest }) {
+    const { pages } = pageProof.read(await ask({ ...rest, key: JSON.stringify(key) }));
+    const byNumber = new Map(pages.map((each) => [each.page, pageInRecords(application.tables[PAGES_TABLE], each)]));
+    t.ok(pages.length < 10, `${pages.length} pages`);
+    return readRows((page) => byNumber.get(page), { ...rest, key });
+  }
+  const { next } = await rowsOf({});
+  t.match((await rowsOf({ after: next })).rows[0], [11, "book 11"]);
+  t.same((await rowsOf({ table: "loans", key: ["ada", "2999"] })).rows, [["ada", 2_999]]);
+  t.match(await rowsOf({ table: "none" }), { table: undefined, tables: ["books", "loans"] });
+  for (const [query, message] of [
+    [{ key: "7" }, /JSON list of strings/],
+    [{ key: '["7","8"]' }, /only the columns id/],
+    [{ after: "x" }, /after must be/],
+  ])
+    t.match(await ask(query), { error: { code: "badRequest", message } });
 });
 
 t.test("PQ3: a false, missing or misplaced page is caught, and so are a false time and false paths", async (t) => {

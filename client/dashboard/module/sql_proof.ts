@@ -1,4 +1,4 @@
-/** Reads rows of an SQL table, in the worker, from pages that it verifies against a certified state. */
+/** PQ4: reads rows of an SQL table, in the worker, from pages that it verifies against a certified state. */
 
 import { pageInRecords, verifyPages } from "../../../crypto/page_proof.ts";
 import { PAGES_TABLE } from "../../../types/modules/database.ts";

@@ -1,4 +1,4 @@
-/** Serves the proven pages from which the dashboard reads the rows of an SQL table. */
+/** PQ4: serves the proven pages from which the dashboard reads the rows of an SQL table. */
 
 import { parseJson } from "../../../types/feed/messages.ts";
 import type { ModuleApi } from "../../../types/modules/declaration.ts";
