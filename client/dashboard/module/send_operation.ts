@@ -49,7 +49,8 @@ export async function sendOperation(
     if (shape === undefined) return sent;
     // The page's build leaves replies out of the SDK, so that the other pages do not load that code.
     const { readReplies } = client.use({ name: "readReplies", extend: (_, session) => createReplyReader(session) });
-    const read = await readReplies({ result, apis: [api], due: [{ first: 0, api, name }], signal: undefined });
+    // With `due`, the reader does not need the transaction's bytes.
+    const read = await readReplies({ result, apis: [api], due: [{ first: 0, api, name }], bytes: new Uint8Array(), signal: undefined });
     if (!read.ok) return { ...sent, text: `${text} No node gave its reply (${read.reason}).` };
     return { ...sent, reply: writeOutput(shape, read.bySlot.get(0) as Values) };
   }
