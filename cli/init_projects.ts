@@ -163,7 +163,7 @@ Keys and data are in \`network/\`. \`API_PORT\` moves the API, and \`NODE_PORT\`
 first start. The API has no authentication, and listens on loopback.
 
 Validators order the writes, and do not check the state. The guide is
-\`node_modules/sealstone/docs/build/cluster-alone.md\`.
+\`node_modules/sealstone/docs/build/replicate.md\`.
 `,
 };
 

@@ -125,7 +125,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full, or will be in six hours. With a full one it stops signing."
-          action: Free some disk space, or lower "history" in its configuration (docs/operate/pruning.md).
+          action: Free some disk space, or lower "history" in its configuration (docs/concepts/pruning.md).
       - alert: SlowDisk
         expr: rate(sealstone_store_sync_seconds_sum[5m]) / rate(sealstone_store_sync_seconds_count[5m]) > 0.02
         for: 10m

@@ -22,7 +22,7 @@ t.test("init --replica: a store of under 150 lines is linearizable under faults,
   const code = ["store.ts", "start.ts"].map((name) => readFileSync(join(cwd, name), "utf8")).join("");
   t.ok(code.trimEnd().split("\n").length < 150);
   t.notMatch(code, /\b(fees?|assets?)\b/i);
-  const { text } = blocksOf("docs/build/cluster-alone.md").find((block) => block.text.includes("chaos.ts"));
+  const { text } = blocksOf("docs/build/replicate.md").find((block) => block.text.includes("chaos.ts"));
   const env = { ...process.env, PATH: `${tools}${delimiter}${process.env.PATH}` };
   const { stdout } = await promisify(execFile)("sh", ["-c", `exec ${text}`], { cwd, env, timeout: 840_000 }).catch((error) => error);
   t.comment(stdout);

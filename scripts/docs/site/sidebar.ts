@@ -20,7 +20,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Start a testnet, and build on it",
     pages: [
       ...inFolder("build", "testnet dashboard"),
-      ...inFolder("build", "applications sql cluster-alone embedded-node"),
+      ...inFolder("build", "choose applications sql replicate raw-bytes embedded-node"),
       ...inFolder("build", "client events verify other-languages"),
       ...inFolder("build", "bundles writing-builders"),
     ],
@@ -30,7 +30,7 @@ export const CHAPTERS: readonly Chapter[] = [
     pages: [
       ...inFolder("operate", "network consortium closed-network install deploy monitoring"),
       ...inFolder("operate", "validators signer standby"),
-      ...inFolder("operate", "state-sync pruning restore new-chain"),
+      ...inFolder("operate", "state-sync restore new-chain"),
       ...inFolder("operate", "fast-finality builder"),
       ...inFolder("operate", "releases upgrades"),
     ],
@@ -46,7 +46,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "How it works",
     pages: [
-      ...inFolder("concepts", "finality encrypted-mempool builders ledger deposits consistency time slashing shared-checks trust"),
+      ...inFolder("concepts", "finality encrypted-mempool builders ledger deposits consistency time pruning slashing shared-checks trust"),
       ...inFolder("protocol", "consensus ledger sealing network storage"),
       ...inFolder("design", "decisions proof speed"),
     ],
