@@ -58,7 +58,7 @@ export function verifyPages(root: StateRoot, api: ModuleApi, proof: PageProof): 
   return { timeMs: Number(new DataView(meta.buffer, meta.byteOffset).getBigUint64(TIME_AT, true)), parameters, pages };
 }
 
-/** MK15. */
+/** The leaf that binds a module's version and parameters into its root (MK15). */
 function settingsLeafOf({ bytes, version }: ModuleApi, { fromHeight, parameters }: PageProof): Uint8Array {
   const head = new DataView(new ArrayBuffer(10));
   head.setUint16(0, version, true);

@@ -2,17 +2,14 @@
  *  cannot have been final before the transaction existed. CL76: the program's own validator finds one without a block. */
 
 import { toHex } from "../../types/bytes.ts";
-import type { Height } from "../../types/ids.ts";
 import { type BarrierOutcome, OWN_BARRIER } from "../../types/rpc/barrier.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { pause } from "../events.ts";
 import { transfer } from "../operations.ts";
-import { type Failure, fail, unanswered } from "./failures.ts";
+import type { Barrier, BarrierResult } from "./consistency.ts";
+import { fail, unanswered } from "./failures.ts";
 import type { OperationResult, TransactionOptions } from "./interface.ts";
 import type { Session } from "./session.ts";
-
-type BarrierResult = { readonly ok: true; readonly height: Height } | Failure;
-export type Barrier = (signal: AbortSignal | undefined) => Promise<BarrierResult>;
 
 interface BarrierOptions {
   send(operations: readonly Operation[], options: TransactionOptions): Promise<OperationResult>;

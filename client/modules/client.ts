@@ -13,7 +13,8 @@ import type { PreparedTransaction } from "../open.ts";
 import { type ColdAmount, type ColdHoldings, type ColdOptions, cold, type ReviveOptions, revive } from "../rent/revival.ts";
 import type { FaucetReceipt } from "../testnet.ts";
 import { createAssetResolver, type ResolveAsset } from "./assets.ts";
-import { type Barrier, createBarrier, withOwnNode } from "./barrier.ts";
+import { createBarrier, withOwnNode } from "./barrier.ts";
+import type { Barrier } from "./consistency.ts";
 import { inputError, orThrow, receiptOrThrow } from "./errors.ts";
 import type {
   ModuleClient,

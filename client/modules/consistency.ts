@@ -1,12 +1,16 @@
 /** CL15: a client reads its own writes, and its proven reads never go back. Every read of a client passes through `readCurrent`. */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { Height } from "../../types/ids.ts";
 import type { NodeLightClient, Proven } from "../light_client.ts";
-import type { Barrier } from "./barrier.ts";
 import { type Failure, fail } from "./failures.ts";
 import type { ProvenReadOptions, ReadOptions } from "./interface.ts";
 import type { Node } from "./nodes.ts";
 import { askCurrent, renewProgress } from "./progress.ts";
+
+export type BarrierResult = { readonly ok: true; readonly height: Height } | Failure;
+/** Finds a height that includes every block that was final when it was called (CL48). */
+export type Barrier = (signal: AbortSignal | undefined) => Promise<BarrierResult>;
 
 /** The block of a transaction as one node has reported it, and when. */
 interface Claim {

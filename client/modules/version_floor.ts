@@ -1,4 +1,4 @@
-/** CL67: a node that understated a version would make a client sign the weaker operation of an earlier one. Versions only rise, so the
+/** CL90: a node that understated a version would make a client sign the weaker operation of an earlier one. Versions only rise, so the
  *  genesis and each proven declaration are a floor. No request here depends on what the client is about to send (CL47). */
 
 import { revisionOfEntry } from "../../crypto/planned_revision.ts";

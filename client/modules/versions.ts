@@ -15,7 +15,7 @@ export interface VersionOptions extends ReadOptions {
 }
 
 /** 0 if the module is not active. A node is asked each time while the version is below `sufficient`. A client that proves terms refuses
- *  one that is understated (CL67). Throws ClientError. */
+ *  one that is understated (CL90). Throws ClientError. */
 export async function moduleVersion(
   client: Pick<Client, "read" | "chain" | "provesTerms">,
   api: ModuleApi,
@@ -42,7 +42,7 @@ export async function moduleVersion(
   return version;
 }
 
-/** The chain's revision. A client that proves terms refuses one below that of the genesis (CL67). Throws ClientError. */
+/** The chain's revision. A client that proves terms refuses one below that of the genesis (CL90). Throws ClientError. */
 export async function chainRevision(client: Pick<Client, "read" | "chain" | "provesTerms">, options: ReadOptions = {}): Promise<number> {
   const genesis = client.provesTerms ? (await client.chain()).genesis : undefined;
   return client.read<number>(async (rpc) => {

@@ -82,10 +82,11 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
 /** Outside `modules/`, only these import a module. */
 const MODULE_IMPORTERS = ["replicate", "integrations", "integrations/indexer", "cli", "scripts", "test"];
 /** The SDK's index exports the modules' clients. The markets' client names expired series from the events of options. A change of keys
- *  looks into the modules that use an account's key, on whichever of them a chain has. */
+ *  looks into the modules that use an account's key, on whichever of them a chain has. The check of an open account refuses a program. */
 const SDK_IMPORTERS = [
   "client/index.ts",
   "exchange/client/index.ts",
+  "exchange/client/open_accounts.ts",
   "exchange/client/markets/expired_series.ts",
   "exchange/client/rekey/holdings.ts",
 ];

@@ -25,7 +25,6 @@ import type { ApplicationName, NetworkFiles } from "../network/network_files.ts"
 import { type RegionsChoice, topologyOf } from "../options/regions.ts";
 import type { SignaturesChoice } from "../options/signatures_option.ts";
 import { type Cluster, type ClusterOptions, createCluster, type ServingBuilder, type ServingValidator } from "../processes/cluster.ts";
-import type { ProcessExit } from "../processes/processes.ts";
 import { runningMs } from "../processes/running_time.ts";
 import { createConnections } from "../proxy/connections.ts";
 import { type ResolvedCommand, resolveCommand } from "../signers/commands.ts";
@@ -40,6 +39,7 @@ import { createLiveFaults, outcomeOf } from "./live_faults.ts";
 import { createLiveModules, type LiveModules, type LiveModulesOptions } from "./live_modules.ts";
 import { createObserver, LOOK_INTERVAL_MS } from "./observer.ts";
 import { describeEnded, performProcessAct } from "./process_acts.ts";
+import { createProcessStates } from "./process_states.ts";
 import { untilSealing } from "./sealing_wait.ts";
 import type { LiveStatus } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
@@ -124,8 +124,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   const client = createRpcClient();
   const directory = prepareDirectory(options.directory);
   const builders = chaos?.chain?.builders.length ?? options.builders ?? 0;
-  const states = firstStates(count + builders, chaos);
-  const ends = new Map<number, ProcessExit>();
+  const { states, ends, listeners } = createProcessStates({ validators: count, builders, late: chaos?.late ?? [], onProcess });
   const faults = createLiveFaults({ count: count + builders, seed: chaos?.seed ?? 0, begin: chaos?.begin ?? [], nowMs });
   const injections = createInjections();
   let load: Load | undefined;
@@ -140,24 +139,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
   };
   const signers = createSigners(options.signers ?? chaos?.signers, { ...options, builders, client, states, onTakeover });
   const topology = { validators: count, builders, takesBids: builders > 0, more: signers, route: connections?.route };
-  const cluster: Cluster = createCluster({ ...topology, ...modules.genesis, ...processOptionsOf(options, directory), onReady, onCrash });
+  const cluster: Cluster = createCluster({ ...topology, ...modules.genesis, ...processOptionsOf(options, directory), ...listeners });
   const guests = createGuests({ ...launchOf(options, modules), directory: directory.path, client, route: guestRoute });
   const monitor: Monitor = createMonitor({ client, validators: count, targets: () => cluster.serving(), nowMs });
   const seats = foundersOf(options);
-  const weights = (): readonly number[] | undefined => weightsOf(chaos) ?? seats;
-  const observed = { cluster, monitor, states, faults, connections, weights, loadPerSecond: () => loadPerSecond };
-  const { look, watch, finalHeight, isHealthy } = createObserver(options, { ...observed, signers });
-
-  function onReady(...[name, , pid]: Parameters<ClusterOptions["onReady"]>): void {
-    states["validator" in name ? name.validator : count + name.builder] = "up";
-    if (pid !== undefined) onProcess(pid);
-  }
-
-  function onCrash(exit: ProcessExit): void {
-    states[exit.index] = "ended";
-    ends.set(exit.index, exit);
-  }
-
+  const observed = { cluster, monitor, states, faults, connections, signers, weights: () => weightsOf(chaos) ?? seats };
+  const { look, watch, finalHeight, isHealthy } = createObserver(options, { ...observed, loadPerSecond: () => loadPerSecond });
   /** Clients use only honest validators, since a Byzantine one may drop transactions. */
   const honest = (): readonly ServingValidator[] => cluster.serving().filter(({ validator }) => !faults.isByzantine(validator));
 
@@ -187,13 +174,6 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
     load?.start();
   }
 
-  async function registerBuilders(files: NetworkFiles): Promise<void> {
-    options.onProgress("starting and registering the builders");
-    const { startBuilders } = await import("../builders/builders.ts");
-    const wait = (ms: number): Promise<void> => pause(ms, undefined, { signal: shutdown.signal });
-    await startBuilders({ files, cluster, client, finalHeight, nowMs: runningMs, pause: wait });
-  }
-
   async function start(): Promise<LiveStatus> {
     options.onProgress(`starting ${count} validators`);
     const files = await (options.isClosed === true ? guests.startClosed(builders, cluster.start) : cluster.start());
@@ -210,7 +190,12 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       if (status.finalHeight > 0) {
         if (awaitsKey) await untilSealing(cluster).then(startLoad);
         void watch(shutdown.signal);
-        if (builders > 0 && chaos === undefined) await registerBuilders(files);
+        if (builders > 0 && chaos === undefined) {
+          options.onProgress("starting and registering the builders");
+          const { startBuilders } = await import("../builders/builders.ts");
+          const wait = (ms: number): Promise<void> => pause(ms, undefined, { signal: shutdown.signal });
+          await startBuilders({ files, cluster, client, finalHeight, nowMs: runningMs, pause: wait });
+        }
         await modules.begin({ files, targets: honest, finalHeight });
         return status;
       }
@@ -368,10 +353,6 @@ const launchOf = ({ runtime, applicationFile, validators, control, onProcess }: 
 const workloadOf = ({ conclude, stop, custody }: LiveModules) => ({ concludeWorkload: conclude, stopModules: stop, custody });
 
 const weightsOf = (chaos: ChaosRun | undefined): readonly number[] | undefined => chaos?.presentWeights?.() ?? chaos?.chain?.weights;
-
-/** The states of the validators, followed by those of the builders. Signers and second nodes add theirs. */
-const firstStates = (nodes: number, chaos: ChaosRun | undefined): ValidatorState[] =>
-  Array.from({ length: nodes }, (_, index) => (chaos?.late.includes(index) === true ? "absent" : "starting"));
 
 function processOptionsOf(options: LiveOptions, directory: ClusterOptions["directory"]) {
   const { runtime, application, applicationFile, parameters, control, signatures, finality, revision, isDevChain, name } = options;

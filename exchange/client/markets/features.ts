@@ -20,7 +20,7 @@ export interface TradingFeatures {
 export async function featuresOf(context: MarketsContext): Promise<TradingFeatures> {
   const { client } = context;
   const [revision, { version = 1 }] = await Promise.all([chainRevision(client), context.readCatalog()]);
-  // CL67: the catalog's version is a node's word too, and version 1 ignores the revision.
+  // CL90: the catalog's version is a node's word too, and version 1 ignores the revision.
   if (client.provesTerms && !followsRevisions(version)) {
     const [{ genesis }, { checkMarketsVersion }] = await Promise.all([client.chain(), import("../../../client/modules/version_floor.ts")]);
     orThrow(checkMarketsVersion(genesis, version) ?? { ok: true }, { what: "The rules of the markets could not be read" });

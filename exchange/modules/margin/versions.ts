@@ -4,7 +4,7 @@ export const TRIGGER_OPTIONS_VERSION = 2;
 /** A trigger can persist, follow its position or be an exit. */
 export const hasTriggerOptions = (version: number): boolean => version >= TRIGGER_OPTIONS_VERSION;
 
-/** CL67: no proof shows that a module is not active, so a node that says so must not get a trigger without its options. */
+/** CL90: no proof shows that a module is not active, so a node that says so must not get a trigger without its options. */
 export const mayHaveTriggerOptions = (version: number): boolean => version === 0 || hasTriggerOptions(version);
 
 /** Like each `lacks…` below, it is false where the module is not active. */

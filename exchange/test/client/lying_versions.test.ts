@@ -1,4 +1,4 @@
-/** CL67: behind a node that understates a version. */
+/** CL90: behind a node that understates a version. */
 
 import t from "tap";
 import { margin } from "../../modules/margin/api.ts";
@@ -20,7 +20,7 @@ function listing(name, version) {
   };
 }
 
-t.test("CL67: no node weakens a stop, or removes the timer, by a version below that of the genesis", async (t) => {
+t.test("CL90: no node weakens a stop, or removes the timer, by a version below that of the genesis", async (t) => {
   const { behind } = await openLab(t);
   const { client, paths } = behind(listing("margin", 1));
   await t.rejects(client.margin.trigger(STOP), BEHIND);
@@ -37,7 +37,7 @@ t.test("CL67: no node weakens a stop, or removes the timer, by a version below t
   );
 });
 
-t.test("CL67: after an upgrade, a table proof refutes the version of the genesis", async (t) => {
+t.test("CL90: after an upgrade, a table proof refutes the version of the genesis", async (t) => {
   const { behind, fixture } = await openLab(t, { version: 1 });
   t.notOk((await behind({}).client.margin.trigger(STOP)).persists, "version 1 is proven, and still served");
   fixture.upgrade(nextMarginOf(fixture.ledger));

@@ -1,4 +1,4 @@
-/** SP32: the part `guides`, which times what the cluster's guides teach, alone and 64 at once, on an empty and a large chain. */
+/** The part `guides`, which times what the cluster's guides teach, alone and 64 at once, on an empty and a large chain. */
 
 import { setMaxListeners } from "node:events";
 import { globSync, readFileSync } from "node:fs";

@@ -29,7 +29,7 @@ const VALUE_TAG = 2 ** 52;
 const NO_TERMS = { initialPpm: 0, takerPpm: 0, makerPpm: 0, rebatePpm: 0 } as const;
 const NO_CONTRACT = { feed: 0, asset: 0, lot: 0, sizeDecimals: 0, tick: 0, tickValue: 0, fund: 0 } as const;
 
-/** The call in the form that a chain with this version of margin accepts. CL67: a node that denies the module gets no earlier form. */
+/** The call in the form that a chain with this version of margin accepts. CL90: a node that denies the module gets no earlier form. */
 export function callForVersion(call: Call, version: number): Call {
   if (version !== 1) return call;
   switch (call.name) {
