@@ -4,6 +4,7 @@ import { revisionOf } from "../../crypto/planned_revision.ts";
 import type { BlockChange } from "../../ledger/modules/chaos_definition.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { encodePayload } from "../../types/modules/layout.ts";
 import type { ModelContext } from "../workload/module_model.ts";
 import { type Counterexample, COUNTEREXAMPLE_LIMITS as LIMITS } from "./counterexample.ts";
 
@@ -65,7 +66,7 @@ export class OperationLog {
     this.#ledger.onUndo(() => {
       entry.isUndone = entry.result === "ok";
     });
-    this.#inputBytes += operation.layout.bytes;
+    this.#inputBytes += encodePayload(operation.layout, operation.input).length;
     if (++this.#count > LIMITS.operations || this.#inputBytes > LIMITS.inputBytes) this.#blocks = undefined;
   }
 
