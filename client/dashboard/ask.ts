@@ -1,11 +1,13 @@
 /** Requests to the origin that served the page. */
 
-import { NOT_SERVED } from "../../types/rpc/missing.ts";
-import { isOfNode, type RpcFailure, refusalOf, request } from "../http.ts";
+import { isOfNode, nodeLacks, type RpcFailure, refusalOf, request } from "../http.ts";
 
 const DEADLINE_MS = 5_000;
+/** A node also lacks what it has pruned, all of an inactive module, and whatever has a malformed name. */
+const ABSENT_CODES = ["pruned", "moduleInactive", "badRequest"];
 
-/** absent: the node itself says that it has no such thing. failed: nothing is known, and `why` follows the node's name in a sentence. */
+/** absent: the node says that it does not have the thing. It may lag or keep no history, so a page says that of the node, and not of the
+ *  chain. failed: nothing is known, and `why` follows the node's name in a sentence. */
 export type Lookup =
   { readonly type: "found"; readonly json: unknown } | { readonly type: "absent" } | { readonly type: "failed"; readonly why: string };
 
@@ -17,10 +19,9 @@ export async function lookUp(url: string, signal?: AbortSignal): Promise<Lookup>
   if (!answer.ok) return { type: "failed", why: whyFailed(answer.failure) };
   const { httpStatus, json } = answer.value;
   if (httpStatus < 300) return { type: "found", json };
-  const refusal = refusalOf(answer.value);
-  // The chain cannot have a thing whose name is malformed.
-  const isAbsent = isOfNode(refusal) && (httpStatus === 404 || httpStatus === 400) && !("code" in refusal && refusal.code === NOT_SERVED);
-  return isAbsent ? { type: "absent" } : { type: "failed", why: whyFailed(refusal) };
+  const failure = refusalOf(answer.value);
+  const isAbsent = nodeLacks({ ok: false, failure }) || ("code" in failure && ABSENT_CODES.includes(failure.code));
+  return isAbsent ? { type: "absent" } : { type: "failed", why: whyFailed(failure) };
 }
 
 /** It follows the node's name in a sentence. */

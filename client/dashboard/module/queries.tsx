@@ -57,7 +57,7 @@ function Output({ query, outcome }: { readonly query: QueryApi; readonly outcome
   if (response === undefined)
     return (
       <p class="failed">
-        {source} {found.type === "failed" ? found.why : "has no such query"}.
+        {source} {found.type === "failed" ? found.why : "has no such query, or refuses its input"}.
       </p>
     );
   const output = objectOf(response.output);
