@@ -55,7 +55,7 @@ export async function readSite(): Promise<Site> {
   const json = await fetchSite();
   const token = sessionStorage.getItem(TOKEN) ?? undefined;
   const owner = sessionStorage.getItem(TOKEN_OWNER) ?? String(json?.startedMs);
-  sessionStorage.setItem(TOKEN_OWNER, owner);
+  if (token !== undefined) sessionStorage.setItem(TOKEN_OWNER, owner);
   const hasOldToken = token !== undefined && owner !== String(json?.startedMs);
   const nodes = listOf(json?.nodes, textOf, NODES_MAX) ?? ["."];
   const testnet = json?.testnet === "live" || json?.testnet === "run" ? json.testnet : undefined;
