@@ -1,4 +1,5 @@
-/** Runs the projects of `sealstone init --replica` and `init --sql` from the installed package: on Node, and then with the same data on Deno. */
+/** Runs the projects of `sealstone init --replica` and `init --sql` from the installed package: on one runtime, and then with the same data on
+ *  the other. */
 
 import { deepStrictEqual } from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -22,6 +23,8 @@ interface Tools {
 interface Template {
   readonly folder: string;
   readonly flag: string;
+  /** The first creates the network. */
+  readonly order: readonly ("node" | "deno")[];
   use(urls: readonly string[], runtimes: readonly string[]): Promise<void>;
 }
 
@@ -29,6 +32,7 @@ const TEMPLATES: readonly Template[] = [
   {
     folder: "kv",
     flag: "--replica",
+    order: ["node", "deno"],
     async use(urls, runtimes) {
       const [value, expected = null] = runtimes.toReversed();
       const written = await fetch(`${urls[0]}/key`, { method: "PUT", body: JSON.stringify({ value, expected }) });
@@ -39,6 +43,7 @@ const TEMPLATES: readonly Template[] = [
   {
     folder: "registry",
     flag: "--sql",
+    order: ["deno", "node"],
     async use(urls, runtimes) {
       const written = await fetch(`${urls[0]}/permits/ada/${runtimes.at(-1)}`, { method: "PUT" });
       deepStrictEqual([written.status, await written.json()], [200, { number: runtimes.length }]);
@@ -57,19 +62,21 @@ export async function checkReplicas(project: Project, tools: Tools): Promise<voi
   for (const template of TEMPLATES) await checkTemplate(project, tools, template);
 }
 
-async function checkTemplate(project: Project, { node, command }: Tools, { folder, flag, use }: Template): Promise<void> {
+async function checkTemplate(project: Project, { node, command }: Tools, { folder, flag, order, use }: Template): Promise<void> {
   await project.run(node, [command, "init", folder, flag]);
   const deno = findRuntime("deno");
   assert(deno !== undefined, "npm brings Deno along");
   const ports = { API_PORT: `${await choosePortRange()}`, NODE_PORT: `${await choosePortRange()}` };
-  const starts = [
-    { program: node, args: ["start.ts"], runtimes: ["node"] },
-    { program: deno.executable, args: ["run", "-A", "--node-modules-dir=manual", "start.ts"], runtimes: ["node", "deno"] },
-  ];
-  for (const { program, args, runtimes } of starts) {
+  const starts = {
+    node: { program: node, args: ["start.ts"], env: {} },
+    // Without a PATH, it finds no Node.
+    deno: { program: deno.executable, args: ["run", "-A", "--node-modules-dir=manual", "start.ts"], env: { PATH: "" } },
+  };
+  for (const [at, runtime] of order.entries()) {
+    const { program, args, env } = starts[runtime];
     const child = spawn(program, args, {
       cwd: join(project.folder, folder),
-      env: { ...project.env, ...ports },
+      env: { ...project.env, ...ports, ...env },
       stdio: ["ignore", "pipe", "inherit"],
       timeout: DEADLINE_MS,
     });
@@ -79,7 +86,7 @@ async function checkTemplate(project: Project, { node, command }: Tools, { folde
       const urls: string[] = [];
       for await (const line of createInterface({ input: child.stdout })) if (urls.push(line.split(" ").at(-1) ?? "") === REPLICAS) break;
       assert(urls.length === REPLICAS, "four replicas start");
-      await use(urls, runtimes);
+      await use(urls, order.slice(0, at + 1));
     } finally {
       child.stdout.resume();
       child.kill();
