@@ -107,8 +107,9 @@ export function createClientWith(
   ownNode?: OwnNode,
 ): Client {
   // A proof needs a later block, which a transaction brings sooner than an idle chain's heartbeat (CL76).
-  const beforeProof: Barrier = (signal) => (session.signer === undefined ? barrier : byTransaction)(signal);
-  const session: Session = { ...createSession(options, beforeProof), ownNode };
+  const beforeRead: Barrier = (signal, read) =>
+    (session.signer === undefined || read?.isUnproven === true ? barrier : byTransaction)(signal);
+  const session: Session = { ...createSession(options, beforeRead), ownNode };
   const transactions = createTransactions(session);
   const byTransaction = createBarrier({ send: transactions.send, deadlineMs: session.options.deadlineMs });
   const barrier = withOwnNode(session, byTransaction);

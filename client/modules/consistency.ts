@@ -10,7 +10,7 @@ import { askCurrent, renewProgress } from "./progress.ts";
 
 export type BarrierResult = { readonly ok: true; readonly height: Height } | Failure;
 /** Finds a height that includes every block that was final when it was called (CL48). */
-export type Barrier = (signal: AbortSignal | undefined) => Promise<BarrierResult>;
+export type Barrier = (signal: AbortSignal | undefined, read?: { readonly isUnproven?: boolean }) => Promise<BarrierResult>;
 
 /** The block of a transaction as one node has reported it, and when. */
 interface Claim {
@@ -72,7 +72,7 @@ export interface Reading {
 
 export async function readCurrent<Success extends { readonly ok: true }>(
   session: Parameters<typeof askCurrent>[0] & { readonly seen: SeenHeights; readonly barrier: Barrier },
-  options: ProvenReadOptions,
+  options: ProvenReadOptions & { readonly isUnproven?: boolean },
   question: (node: Node, reading: Reading) => Promise<Success | Failure>,
 ): Promise<Success | Failure> {
   const [{ seen }, { signal }] = [session, options];
@@ -80,7 +80,7 @@ export async function readCurrent<Success extends { readonly ok: true }>(
   const { linearizable = false } = options;
   if (typeof linearizable !== "boolean") return fail("badInput", "`linearizable` must be true or false.");
   if (linearizable) {
-    const barrier = await session.barrier(signal);
+    const barrier = await session.barrier(signal, options);
     if (!barrier.ok) return barrier;
     bounds.certain = Math.max(bounds.certain, barrier.height);
   }

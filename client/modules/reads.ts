@@ -32,7 +32,7 @@ import { checkInput } from "./transactions.ts";
 
 /** Asks the nodes that run the module, until one succeeds with a state that is recent enough. */
 export type Read = <Success extends { readonly ok: true; readonly height: Height }>(
-  options: ReadOptions | undefined,
+  options: (ReadOptions & { readonly isUnproven?: boolean }) | undefined,
   question: (node: Node, signal: AbortSignal | undefined) => Promise<Success | Failure>,
 ) => Promise<Success | Failure>;
 
@@ -134,7 +134,9 @@ export function createQueryMethod(api: ModuleApi, query: QueryApi, read: Read): 
     const failure = typeof prove === "boolean" ? checkInput(layout, input) : fail("badInput", "`prove` must be true or false.");
     if (failure !== undefined) return failure;
     if (!prove)
-      return read(options, async ({ call }, signal) => resultOf(await call(route, input, { signal }), ({ output }) => output ?? undefined));
+      return read({ ...options, isUnproven: true }, async ({ call }, signal) =>
+        resultOf(await call(route, input, { signal }), ({ output }) => output ?? undefined),
+      );
     const { askProven, findProvingError } = await import("./proven_query.ts");
     return findProvingError(api) ?? read(options, (node, signal) => askProven(node, { api, query, input }, signal));
   }

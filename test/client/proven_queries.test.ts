@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import t from "tap";
 import { createClient, createGateway } from "../../client/index.ts";
+import { createClientWith } from "../../client/modules/client.ts";
 import { PROJECT_ROOT } from "../../command/paths.ts";
 import { pageInRecords } from "../../crypto/page_proof.ts";
 import { withRevision } from "../../crypto/planned_revision.ts";
@@ -163,4 +164,16 @@ t.test("CL67: open calls on a database share large transactions, and no encrypte
   const sizesOf = (results) => [...Map.groupBy(results, ({ ok, hash }) => ok && hash).values()].map(({ length }) => length);
   t.same([sizesOf(open), sizesOf(sealed)], [[120, 30], new Array(10).fill(15)]);
   t.same([...new Set(sealed.map(({ status }) => status.lane))], ["sealed"]);
+});
+
+t.test("EN7, CL76: the client of an own node waits for no proof, and sends no transaction for a linearizable query", async (t) => {
+  let barriers = 0;
+  const ownNode = { ask: async () => ++barriers && (await jsonOf(node, "status")).executedHeight };
+  const options = { chainId, url: node.rpcUrl, account: accounts[1], deadlineMs: 60_000, requestDeadlineMs: 30_000 };
+  const own = createClientWith(options, (methods) => methods, ownNode).use(application).library;
+  const lend = async (book, more) => (await own.lend({ reader: "own", book }, { ...OPEN, ...more })).proven;
+  t.same([await lend(1), await lend(2, PROVE)], ["none", "result"]);
+  const read = async (more) => [(await own.loansOf({ reader: "own" }, { linearizable: true, ...more })).value.loans.length, barriers];
+  t.same(await read(), [2, 1], "its node gives the barrier");
+  t.same(await read(PROVE), [2, 1], "a proof needs a later block, which a transaction brings");
 });
