@@ -24,7 +24,11 @@ async function chaos(file) {
 }
 
 t.test("QL1: the database survives the kill of all validators, and inputs come from its rows", async (t) => {
-  t.match(await chaos(writeWallet(t)), { code: 0, ok: true, operations: { results: { "wallet.annotate": { ok: Number } } } });
+  const more = `export const chaos = defineChaos(application, {
+    workload: ({ db }) => db.all("SELECT owner AS sender, grant_id AS grantId FROM grants GROUP BY owner LIMIT 4")
+      .map(({ sender, grantId }) => ({ sender, operation: "annotate", input: { grantId, size: 8 } })),
+  });`;
+  t.match(await chaos(writeWallet(t, { more })), { code: 0, ok: true, operations: { results: { "wallet.annotate": { ok: Number } } } });
 });
 
 t.test("a broken invariant in SQL fails the run", async (t) => {
