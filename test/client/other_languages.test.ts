@@ -1,4 +1,4 @@
-/** The manual's page for other languages: its vectors against the codecs, and its Python example against a testnet. */
+/** The manual's pages for other languages: their vectors against the codecs, and their Python examples against a testnet. */
 
 import { Buffer } from "node:buffer";
 import { execFile } from "node:child_process";
@@ -20,7 +20,6 @@ import { PEERS_FOLDER } from "../support/peers.ts";
 
 t.setTimeout(180_000);
 
-const [example, output] = blocksOf("docs/build/other-languages.md").map(({ text }) => text);
 const vectors = blocksOf("docs/reference/transactions.md")
   .filter(({ markers }) => markers["tested-by"] === "test/client/other_languages.test.ts")
   .map(({ text }) => text);
@@ -70,14 +69,25 @@ t.test("the page's table for market makers gives the codec's bytes", async (t) =
   }
 });
 
-t.test("the page's Python example pays and places an order", { skip }, async (t) => {
+t.test("the cluster's Python example claims a name once", { skip }, async (t) => {
+  const [example, output] = blocksOf("docs/build/other-languages.md").map(({ text }) => text);
+  await using net = await startTestnet({ validators: 1, application: join(import.meta.dirname, "../../examples/names.ts") });
+  t.equal(await runPython(example, net.url), output);
+});
+
+t.test("the exchange's Python example pays and places an order", { skip }, async (t) => {
+  const [example, output] = blocksOf("exchange/docs/build/other-languages.md").map(({ text }) => text);
   await using net = await startTestnet({ validators: 1, markets: 1, makers: 1, takers: 0 });
   const client = createClient({ url: net.url, account: testnetAccount(5) }).use(markets);
   const payeeHas = async () => (await client.read((rpc) => rpc.account({ account: testnetAccount(6).id, asset: 1 }))).available;
   const before = await payeeHas();
-  const env = { ...process.env, PYTHONPATH: PYTHON_FOLDER, SEALSTONE_NODE: net.url, no_proxy: "*" };
-  t.equal((await promisify(execFile)("python3", ["-c", example], { env })).stdout, output);
+  t.equal(await runPython(example, net.url), output);
   t.equal((await payeeHas()) - before, 1_500_000n);
   t.match(await client.markets.orders(), [{ id: 1, symbol: "ETH/USD", side: "buy", price: /^9(\.0*)?$/, size: /^2(\.0*)?$/ }]);
   t.ok(example.trimEnd().split("\n").length <= 20);
 });
+
+async function runPython(program, url) {
+  const env = { ...process.env, PYTHONPATH: PYTHON_FOLDER, SEALSTONE_NODE: url, no_proxy: "*" };
+  return (await promisify(execFile)("python3", ["-c", program], { env })).stdout;
+}

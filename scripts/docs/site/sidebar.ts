@@ -55,10 +55,10 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Reference",
     pages: [
       ...inFolder("reference", "commands configuration genesis genesis-template runtimes"),
-      ...inFolder("reference", "sdk sql modules transfers result-codes costs"),
+      ...inFolder("reference", "sdk client sql modules transfers result-codes costs"),
       ...inFolder("reference", "http rpc transactions gateway"),
       ...inFolder("reference", "node resources metrics deployments signer plans successor-chain"),
-      ...inFolder("reference", "faults strategies"),
+      ...inFolder("reference", "faults strategies chaos"),
       ...inFolder("reference", "fees rent namespaces"),
       ...inFolder("reference", "release-changes earlier-rules formats"),
     ],
@@ -79,7 +79,7 @@ export const CHAPTERS: readonly Chapter[] = [
       "exchange/docs/index.md",
       ...ofExchange("build", "trading perpetuals trading-history trading-screen options lending"),
       ...ofExchange("build", "guards rekey"),
-      ...ofExchange("build", "hyperliquid ccxt fix order-links"),
+      ...ofExchange("build", "hyperliquid ccxt fix order-links other-languages builders"),
       ...ofExchange("chaos", "clients"),
     ],
   },
@@ -111,7 +111,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Exchange: reference",
     pages: [
-      ...ofExchange("reference", "venue venue-changes index-tables"),
+      ...ofExchange("reference", "venue venue-changes index-tables client"),
       ...ofExchange("reference", "markets-examples margin-examples venue-examples custody-examples"),
     ],
   },
