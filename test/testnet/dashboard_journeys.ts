@@ -64,7 +64,8 @@ export async function checkDashboard(t: Test, testnet: Testnet, account: string)
   await t.resolves(reloaded, "the page reloads when a new testnet has taken the address, also with the same chain id");
   await page.unrouteAll({ behavior: "ignoreErrors" });
   t.same([...new Set(requested.map(({ host }) => host))], [new URL(address).host], "it asks nobody else");
-  t.notMatch(requested.join(), /lazy-(?!chaos|explorer|faucet)/, "these pages load no code of modules");
+  const lazy = new Set(requested.flatMap(({ pathname }) => /\/lazy-(\w+)/.exec(pathname)?.[1] ?? []));
+  t.same([...lazy].sort(), ["chaos", "explorer", "faucet", "market_wording"], "of modules, these pages load only the Explorer's words");
   await catchLiar(t, browser, { node: testnet.urls[0] ?? "", account });
   t.same(errors, []);
 }
@@ -133,7 +134,7 @@ async function checkWithoutToken(t: Test, withToken: Page): Promise<void> {
   await page.goto(withToken.url());
   await page.locator(".faults", { hasText: "partition 0,1/2,3" }).waitFor();
   const panel = page.getByRole("region", { name: "Fault injection" });
-  t.match(await panel.textContent(), /^v0upv1upno quorumv2upv3upno quorum.*read-only/, "without the token the console shows the groups");
+  t.match(await panel.textContent(), /read-only.*\.v0upv1upno quorumv2upv3upno quorum/, "without the token the console shows the groups");
   t.equal(await panel.locator(":is(button, input, select):enabled").count(), 0, "and has no control");
   await page.close();
   await withToken.bringToFront();
