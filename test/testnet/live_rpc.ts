@@ -11,7 +11,14 @@ const OTHERS = ["/v1/events", "/v1/orders", "/v1/feed", "/v1/replay", "/metrics"
 const NOT_THERE =
   /builder|bundles|markets|margin|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|bridges|namespaces|blobs|rollups|shards|beaten/;
 /** A testnet has markets enabled, so it serves these before any market is open. */
-const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/accounts/{id}/agents", "/v1/transactions/{hash}/proof"];
+const THERE = [
+  "/v1/markets",
+  "/v1/markets/proof",
+  "/v1/marks/proof",
+  "/v1/accounts/{id}/fills",
+  "/v1/accounts/{id}/agents",
+  "/v1/transactions/{hash}/proof",
+];
 
 const OF_MARKETS = { market: "1", place: "1.0", number: "0", order: "1", subaccount: "0", bridge: "venue" };
 
