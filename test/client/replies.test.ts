@@ -91,7 +91,7 @@ t.test("RE5: send, resume and a later proof have the replies too", async (t) => 
   t.same([believed.proven, textOf(believed.reply), textOf((await believed.prove()).reply)], ["none", "x", "e"]);
 });
 
-t.test("RE5: a node that changes, swaps, withholds or replays a reply is caught, and the next node is asked", async (t) => {
+t.test("RE4, RE5: a node that changes, swaps, withholds or replays a reply is caught, and the next node is asked", async (t) => {
   const earlier = await client.notes.add(noteOf("old"));
   const proveEarlier = () => jsonOf(node, `modules/notes/replies?transaction=${earlier.hash}&height=${earlier.height}&prove=1`);
   const old = await proveEarlier();

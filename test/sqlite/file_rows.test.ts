@@ -49,7 +49,7 @@ function readAll(pageOf, request) {
 const textOf = (value) => (value instanceof Uint8Array ? `0x${toHex(value)}` : String(value));
 const linesOf = (rows) => rows.map((row) => Object.values(row).map(textOf).join("|"));
 
-t.test("readRows: paging and search give the rows that SQLite gives, for each kind of key", async (t) => {
+t.test("PQ4: readRows: paging and search give the rows that SQLite gives, for each kind of key", async (t) => {
   const random = createStream(1, "file rows");
   const size = () => (random.chance(0.1) ? random.below(2_500) : random.below(4));
   const integer = () =>

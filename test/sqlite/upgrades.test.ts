@@ -81,7 +81,7 @@ const FAILING = [
   ["ALTER TABLE notes ADD CHECK (id < 3)", /constraint failed/],
 ];
 
-t.test("QL9, QL10: a script that fails or loses rows drops the plan, and the old version goes on", async (t) => {
+t.test("QL4, QL9, QL10: a script that fails or loses rows drops the plan, and the old version goes on", async (t) => {
   for (const [script, message, options] of FAILING) {
     const { chain, rows, run } = await filled();
     t.throws(() => chain.upgrade(versionOf(script, options, { previous })), message, script);

@@ -41,7 +41,9 @@ t.test("TN40: a command's help is about that command, and its example is valid",
     t.strictSame([...new Set(help.match(/(?<=sealstone testnet )\w+/g))], [name]);
     t.notMatch(help, "--validators");
     t.ok(help.split("\n").length <= 30, name);
-    if (name !== "logs") t.doesNotThrow(() => commandOf(commandRowOf(name)[0].split(" "), { validators: 4, kinds: [] }), name);
+    // The example of `admit` names a candidate.
+    const validators = name === "admit" ? 5 : 4;
+    if (name !== "logs") t.doesNotThrow(() => commandOf(commandRowOf(name)[0].split(" "), { validators, kinds: [] }), name);
   }
   t.match(commandHelpOf("partition", SHORT), /GROUPS.*quorum/s);
   t.match(commandHelpOf("drop", SHORT), "--kind");

@@ -20,7 +20,7 @@ function servicesIn(dataDirectory: string, { fromHeight = 1, rows = [] } = {}) {
   const failures: unknown[] = [];
   const logged: string[] = [];
   const log = { warn: (_, message) => logged.push(message) };
-  const ledger = { modules: { known: [], active: [{ api: { name: "namespaces" }, fromHeight }] } };
+  const ledger = { modules: { known: [], active: [{ api: { name: "namespaces", events: {} }, fromHeight }] } };
   const store = { oldestHeight: 1 };
   const context = { chainId, dataDirectory, ledger, store, keepsHistory: true, log, fail: (error) => failures.push(error) };
   const services = [startBlockRecorder(history, context, () => rows.splice(0)), kernelNode.start(context)];

@@ -10,7 +10,9 @@ const namesOf = (seed: number): string[] =>
 
 t.test("CM1: sets of modules differ, are closed under needs, and are complete in every fourth seed", async (t) => {
   const apis = modules.flatMap(({ state }) => state?.api ?? []);
-  const all = apis.filter(({ name, legacy }) => !legacy && !["revision", "fastFinality", "lockers"].includes(name)).map(({ name }) => name);
+  const all = apis
+    .filter(({ name, legacy }) => !legacy && !["revision", "fastFinality", "lockers", "consortium"].includes(name))
+    .map(({ name }) => name);
   const sets = Array.from({ length: 40 }, (_, seed) => namesOf(seed));
   for (const [seed, names] of sets.entries()) {
     const needed = apis.filter(({ name }) => names.includes(name)).flatMap(({ needs }) => needs.filter(({ legacy }) => !legacy));
