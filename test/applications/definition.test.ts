@@ -42,7 +42,7 @@ tap.test("defineApplication: a mistake in the handlers is named with its place a
     [{ endBlock: async () => undefined }, /endBlock: is async/],
     [{ queries: { top: { input: {}, output: {} } } }, /respond\.top: is missing/],
     [{ excute: {} }, /excute: unknown key \(did you mean "execute"\?\)/],
-    [{ hookWork: 1 }, /hookWork: unknown key; the keys are id, name/],
+    [{ needs: [] }, /needs: unknown key; the keys are id, name/],
     [{ tables: { total: 3 } }, /tables\.total: expected \{ key/],
     [{ previous: {} }, /previous: expected what defineApplication returned/],
     [{ previous: counter }, /version: must be 2/],
