@@ -1,4 +1,4 @@
-/** The table of docs/concepts/builders.md, against the parties that would gain by breaking it. The invariants `secrecy`, `sealedLane`,
+/** The promises of docs/concepts/builders.md, against the parties that would gain by breaking it. The invariants `secrecy`, `sealedLane`,
  *  `noCensorship`, `bids`, `bonds` and `outcomes` of chaos/checks/INVARIANTS.md check each run. */
 
 import t from "tap";

@@ -77,6 +77,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Exchange: trade",
     pages: [
       "exchange/docs/index.md",
+      ...ofExchange("concepts", "glossary"),
       ...ofExchange("build", "trading perpetuals trading-history trading-screen options lending"),
       ...ofExchange("build", "guards rekey"),
       ...ofExchange("build", "hyperliquid ccxt fix order-links other-languages builders"),
@@ -91,7 +92,7 @@ export const CHAPTERS: readonly Chapter[] = [
       ...ofExchange("build", "surveillance"),
       ...ofExchange("venue", "markets feeds price-sources perpetuals maker program-settings"),
       ...ofExchange("venue", "margin losses wrong-index"),
-      ...ofExchange("concepts", "deadlines"),
+      ...ofExchange("concepts", "deadlines trust"),
       ...ofExchange("chaos", "profit harm"),
       ...ofExchange("venue", "custody custody-recovery custody-version-2 custody-exit"),
       ...ofExchange("chaos", "custody"),
