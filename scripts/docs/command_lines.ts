@@ -36,7 +36,11 @@ export function checkBackgroundJobs({ path, text }: { readonly path: string; rea
 
 const UPGRADE_GUIDE = "docs/operate/releases.md";
 /** The guide and its tables. */
-const UPGRADE_PAGES = [UPGRADE_GUIDE, ...["release-changes", "earlier-rules", "formats"].map((name) => `docs/reference/${name}.md`)];
+const UPGRADE_PAGES = [
+  UPGRADE_GUIDE,
+  ...["release-changes", "earlier-rules", "formats"].map((name) => `docs/reference/${name}.md`),
+  "exchange/docs/reference/releases.md",
+];
 
 /** Returns `path:line message` for each release that a page names by its number. Only the upgrade guide may do that. The name
  *  of a packed file counts too, since the next release would outdate it. */

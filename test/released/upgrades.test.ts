@@ -24,9 +24,10 @@ import { FEE_ASSET, moveToFreePorts, openRelease } from "./released_network.ts";
 t.setTimeout(900_000);
 
 const NAMES_FILE = join(PROJECT_ROOT, "examples", "names.ts");
-const textsOf = (wanted: string): string[] =>
-  blocksOf("docs/operate/upgrades.md").flatMap(({ language, text }) => (language === wanted ? [text] : []));
-const [NAMES_PLAN, BUILT_IN] = textsOf("json");
+const textsOf = (wanted: string, page = "docs/operate/upgrades.md"): string[] =>
+  blocksOf(page).flatMap(({ language, text }) => (language === wanted ? [text] : []));
+const [NAMES_PLAN] = textsOf("json");
+const [BUILT_IN] = textsOf("json", "docs/reference/plans.md");
 const [MARKETS_PLAN, MEMBERS_PLAN, BUILDERS_PLAN] = JSON.parse(BUILT_IN).map((module) =>
   JSON.stringify({ name: module.name, modules: [module] }),
 );

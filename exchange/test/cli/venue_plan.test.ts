@@ -48,7 +48,7 @@ const node = await startLocal(t, own("config.json"), { modules: MODULES, passphr
 await until("a block is final", async () => (await jsonOf(node, "status")).executedHeight > 0);
 delete process.env.SEALSTONE_PASSPHRASE;
 
-const { text: LINE } = blocksOf("docs/operate/upgrades.md").find(({ language, text }) => language === "sh" && text.includes("--venue"));
+const { text: LINE } = blocksOf("exchange/docs/venue/venue-file.md").find(({ text }) => text.includes("upgrade plan --venue"));
 const [, , ...WORDS] = LINE.trim()
   .split(" ")
   .map((word) => (word === "venue.yaml" ? file : word));

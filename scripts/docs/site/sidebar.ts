@@ -57,7 +57,7 @@ export const CHAPTERS: readonly Chapter[] = [
       ...inFolder("reference", "commands configuration genesis genesis-template runtimes"),
       ...inFolder("reference", "sdk client sql modules transfers result-codes costs"),
       ...inFolder("reference", "http rpc transactions gateway"),
-      ...inFolder("reference", "node resources metrics deployments signer plans successor-chain"),
+      ...inFolder("reference", "node resources metrics deployments members signer plans successor-chain"),
       ...inFolder("reference", "faults strategies chaos"),
       ...inFolder("reference", "fees rent namespaces"),
       ...inFolder("reference", "release-changes earlier-rules formats"),
@@ -112,7 +112,7 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Exchange: reference",
     pages: [
-      ...ofExchange("reference", "venue venue-changes index-tables client"),
+      ...ofExchange("reference", "venue venue-changes index-tables client releases"),
       ...ofExchange("reference", "markets-examples margin-examples venue-examples custody-examples"),
     ],
   },

@@ -6,7 +6,7 @@ import { LATER_CHANGES, type LaterChange, type Way } from "../../../venue_file/l
 import { leafFieldsOf } from "./venue_file.ts";
 
 const INTRODUCTION = `This page says how each [field of \`venue.yaml\`](venue.md) changes on a running chain that is up to date. Edit the file,
-  and [compare it with the chain](../../../docs/operate/upgrades.md#change-a-venue-from-its-file) to get the commands. Read [Never](#never) before you
+  and [compare it with the chain](../venue/venue-file.md#change-a-venue-from-its-file) to get the commands. Read [Never](#never) before you
   found a chain.`;
 
 const WAYS: Readonly<Record<Way, readonly [title: string, text: string]>> = {
