@@ -1,7 +1,7 @@
 /** The examples at the end of each small command's `--help`, by its full name. Words in capitals are placeholders. */
 
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
-  "": ["testnet up", "account balance 0", "why --node http://127.0.0.1:8080"],
+  "": ["testnet up", "why --node http://127.0.0.1:8080"],
   account: ["account create --out alice.seed", "account faucet --seed-file alice.seed", "account balance --seed-file alice.seed"],
   checkpoint: ["checkpoint --node https://v0.example", "checkpoint --client --node https://v0.example"],
   "account faucet": ["account faucet ACCOUNT", "account faucet ACCOUNT 12.5 ETH", "account faucet --seed-file alice.seed"],

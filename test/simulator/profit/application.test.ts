@@ -10,7 +10,7 @@ import { WATCHDOG } from "../../../chaos/modules/watchdog.ts";
 import { applicationTarget } from "../../../simulator/profit/application.ts";
 
 const ROOT = path.join(import.meta.dirname, "../../..");
-const page = readFileSync(path.join(ROOT, "docs/build/applications.md"), "utf8");
+const page = readFileSync(path.join(ROOT, "docs/reference/applications.md"), "utf8");
 const engine = pathToFileURL(path.join(ROOT, "scripts/entries/engine.ts")).href;
 const bank = (/<!-- file: bank.ts -->\n```ts\n(.*?)```/s.exec(page)?.[1] ?? "").replace("sealstone/engine", engine);
 const debit = "savings.put({ owner }, { amount: (savings.get({ owner })?.amount ?? 0n) - amount });";
