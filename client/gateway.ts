@@ -2,18 +2,17 @@
  *  that the validators have certified. The rest is unverified. If a proof fails, it asks the next node. So a page that uses it trusts
  *  only the gateway's operator. */
 
-import { FEED_PATH } from "../types/feed/messages.ts";
-import { modulesRoute } from "../types/rpc/module_routes.ts";
-import { PROGRESS_HEADERS, type Progress, writeProgress } from "../types/rpc/progress.ts";
-import { createFeedRelay, type PageSocket } from "./feed/relay.ts";
-import { createRequestBodyReader } from "./request_body.ts";
-import { createRouteCaller } from "./route_caller.ts";
 import "./codecs.ts";
+
+import { FEED_PATH } from "../types/feed/messages.ts";
 import { type ChainId, parseHash } from "../types/ids.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
 import { missingOf, NOT_SERVED } from "../types/rpc/missing.ts";
+import { modulesRoute } from "../types/rpc/module_routes.ts";
 import { orderLinkRoute } from "../types/rpc/order_link.ts";
+import { PROGRESS_HEADERS, type Progress, writeProgress } from "../types/rpc/progress.ts";
 import { createChainKnowledge } from "./chain_knowledge.ts";
+import { createFeedRelay, type PageSocket } from "./feed/relay.ts";
 import { isModuleRead, proveModuleRead } from "./gateway_modules.ts";
 import { type Asking, type Attempt, createNodeSearch, type NodeFailure, type NodeResponse } from "./gateway_nodes.ts";
 import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
@@ -24,6 +23,8 @@ import { type ClientSocket, clientIpOf, createLinkRelay, upgrade } from "./links
 import { runtimeFetch } from "./loopback.ts";
 import { httpUrlOf, withoutCredentials } from "./node_address.ts";
 import { proveCheckpoint } from "./proven_checkpoint.ts";
+import { createRequestBodyReader } from "./request_body.ts";
+import { createRouteCaller } from "./route_caller.ts";
 import { createRpc } from "./rpc.ts";
 import type { Checkpoint } from "./validator_sets.ts";
 

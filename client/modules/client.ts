@@ -1,7 +1,6 @@
 /** `createClient({ url, account })`: pays, reads balances, sends transactions and watches events through untrusted nodes. `use` adds a typed
  *  client for any declared module, derived at run time from its declaration. */
 
-import { type DepositsOptions, deposits, type RowDeposits } from "./deposits.ts";
 import "../codecs.ts";
 
 import type { AccountId, Height } from "../../types/ids.ts";
@@ -15,6 +14,7 @@ import type { FaucetReceipt } from "../testnet.ts";
 import { createAssetResolver, type ResolveAsset } from "./assets.ts";
 import { createBarrier, withOwnNode } from "./barrier.ts";
 import type { Barrier } from "./consistency.ts";
+import { type DepositsOptions, deposits, type RowDeposits } from "./deposits.ts";
 import { inputError, orThrow, receiptOrThrow } from "./errors.ts";
 import type {
   ModuleClient,
