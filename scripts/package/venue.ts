@@ -28,7 +28,7 @@ import { application } from "./names.ts";
 
 await assert.rejects(import("sealstone/ccxt"), /npm install ccxt/);
 assert.ok(sdk.accountFromSeed(sdk.generateSeed()));
-await using net = await startTestnet({ validators: 1, application: "./names.ts" });
+await using net = await startTestnet({ validators: 1, application: "./names.ts", workload: "markets:count=1,makers=0,takers=0" });
 const { urls: [url], chainId, accounts } = net;
 const status = await sdk.createRpc({ baseUrl: url, deadlineMs: 30000 }).status();
 assert.ok(status.ok && status.value.finalHeight >= 1);
@@ -43,7 +43,6 @@ const dashboard = await net.openDashboard();
 const page = await (await fetch(dashboard)).text();
 assert.ok((await fetch(new URL(/src="([^"]+\\.js)"/.exec(page)[1], dashboard))).ok, "the testnet serves the dashboard");
 
-await client.markets.open({ symbol: "ETH/USD", tick: "0.01", lot: "0.001" });
 await client.markets.sell({ market: "ETH/USD", size: "3", price: "100", mode: "postOnly" });
 const buyer = (index) => ({ url, chainId, account: Buffer.from(accounts[index].seed).toString("hex") });
 process.send({ buyers: { onNode: buyer(2), inChromium: buyer(3), withFullPackage: buyer(1) }, exports: Object.keys(sdk) });
