@@ -107,6 +107,7 @@ export function listChecks(deno: Runtime | undefined, { isComplete = false } = {
       hasPeers: true,
       command,
       // The SDK's response types are inferred from the route declarations, which JSR calls slow types.
+      // From Deno 2.9.10 on this command downloads a program at each first use, so package.json stays at 2.9.9.
       args: ["publish", "--dry-run", "--allow-dirty", "--allow-slow-types", "--quiet"],
     });
   }
