@@ -96,7 +96,7 @@ async function download({ open }: Chain, { server, newcomer }: Readonly<Record<"
 }
 
 function residentMB(): number {
-  globalThis.gc?.();
+  (globalThis as { gc?: () => void }).gc?.();
   return process.memoryUsage().rss / 1e6;
 }
 
