@@ -85,13 +85,15 @@ const isLink = ({ url }: Message): boolean => url.includes("/v1/orders");
 const isSocket = (message: Message): boolean => isLink(message) || (message.isWrite && message.url.includes("/v1/events"));
 
 /** Clients use HTTP alone, then also ask for the proof of the floors (FE19), then use sockets for events, and then order links.
- *  For the markets of the genesis, only a false term makes them ask for the proof (CL60). */
-const SETTINGS: readonly (Pick<Stage, "isClosed"> & { readonly change?: Change })[] = [
+ *  For the markets of the genesis, only a false term makes them ask for the proof (CL60). They read their history only if another
+ *  program has taken a nonce (CL17). */
+const SETTINGS: readonly (Pick<Stage, "isClosed"> & { readonly change?: Change; readonly takesNonces?: true })[] = [
   { isClosed: isSocket },
   { isClosed: isSocket, change: withoutPrices },
   { isClosed: isLink },
   { isClosed: () => false },
   { isClosed: isSocket, change: withFalseLots },
+  { isClosed: isSocket, takesNonces: true },
 ];
 
 export const victimsOf = ({ frontEnds }: Plan): readonly string[] => frontEnds.flatMap((name) => [`${name}-c`, `${name}-d`]);
@@ -196,19 +198,28 @@ async function playLies(stage: Stage): Promise<void> {
       if (told !== undefined) world.log(`${attackOn(stage, to)?.twin.record.name} is told that ${told}`);
     };
   world.rewrite = (to, frame) => rewrittenFrame(frame, changeFor(to));
+  const taken = new Set<Attack>();
   world.onSent = (from, sent) => {
     const attack = attackOn(stage, from);
     if (attack !== undefined) noteEnvelopes(attack, sent);
   };
-  for (const { isClosed, change } of SETTINGS) {
+  for (const { isClosed, change, takesNonces } of SETTINGS) {
     stage.isClosed = isClosed;
-    world.respond = async (from, { url, serve }) =>
-      rewritten(url, await serve(), (kind, json) => {
+    world.respond = async (from, { url, serve, ...sent }) => {
+      const attack = takesNonces && attackOn(stage, from);
+      const [envelope] = attack && !taken.has(attack) ? envelopesOf({ method: "POST", ...sent }) : [];
+      if (attack && envelope !== undefined) {
+        taken.add(attack);
+        await sendAsOtherProgram(world, keyOf(attack, envelope), envelope.nonce);
+      }
+      return rewritten(url, await serve(), (kind, json) => {
         change?.(kind, json);
         changeFor(from)(kind, json);
       });
+    };
     for (let round = 0, countBefore = -1; round < LYING_ROUNDS_MAX && liar.count > countBefore; round++) {
       countBefore = liar.count;
+      taken.clear();
       world.log(`fault begins: false fields, of which ${liar.left.size} are left`);
       for (const gateway of world.gateways) gateway.restart();
       await Promise.all(stage.attacks.map((attack) => inTime(restart(stage, attack).then(() => place(stage, attack)))));
@@ -311,14 +322,22 @@ async function orderAll(world: World, attacks: readonly Attack[]): Promise<void>
 
 /** The node holds the envelope back until a transaction of the same key has run. */
 function afterOtherProgram(nonceOf: (world: World, envelope: SealedEnvelope) => number | Promise<number>): Round["respond"] {
-  return async ({ world, twin: { record } }, { first, isNew, serve }) => {
+  return async (attack, { first, isNew, serve }) => {
     if (first === undefined || !isNew) return await serve();
-    const key = [record.name, ...keysOf(record.name)].map((name) => world.accountOf(name)).find(({ id }) => id === first.sender);
-    assert(key !== undefined, "a front end signs with a key of its account");
-    assert(await sendAsOtherProgram(world, key, await nonceOf(world, first)), "the other program's nonce is free");
+    const { world } = attack;
+    assert(await sendAsOtherProgram(world, keyOf(attack, first), await nonceOf(world, first)), "the other program's nonce is free");
     return serve();
   };
 }
+
+function keyOf({ world, twin: { record } }: Attack, { sender }: SealedEnvelope): Account {
+  const key = [record.name, ...keysOf(record.name)].map((name) => world.accountOf(name)).find(({ id }) => id === sender);
+  assert(key !== undefined, "a front end signs with a key of its account");
+  return key;
+}
+
+const envelopesOf = (sent: Pick<Sent, "method" | "body">): readonly SealedEnvelope[] =>
+  [...partsOf(sent)].map((bytes) => sealedEnvelopeCodec.decode(bytes)).flatMap((decoded) => (decoded.ok ? decoded.value : []));
 
 /** Waits a second for the result. False: the node has refused the transaction. */
 export async function sendAsOtherProgram(world: World, key: Account, nonce: number): Promise<boolean> {
