@@ -31,6 +31,8 @@ export interface Selection extends Omit<SelectRequest, "isExcluded"> {
 /** How much of its share an author has used. `gas` is a fraction of the block's. */
 interface Used extends Waiting {
   gas: number;
+  /** The senders of transactions that did not fit. Their later ones must not overtake those. */
+  readonly heldSenders: Set<string>;
 }
 
 /** Returns the block's transactions, and leaves them in the pools. */
@@ -55,13 +57,14 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
     if (isFull() || (typeof pooled !== "number" && first.has(pooled)) || isDeferred?.(pooled) === true) return;
     if (used !== undefined && (used.count * parts >= countMax || used.bytes * parts >= bytesMax)) return void passedOver.push(pooled);
     const isRow = typeof pooled === "number";
+    const sender = isRow ? rows.senderOf(pooled) : pooled.sender;
+    if (used !== undefined && used.heldSenders.size > 0 && used.heldSenders.has(sender)) return void passedOver.push(pooled);
     if ((isRow ? rows.expiryOf(pooled) : pooled.expiryHeight) < height || isCarried(pooled)) return;
     const length = isRow ? rows.lengthOf(pooled) : pooled.bytes.length;
     const gas = used === undefined ? 0 : (gasFractionOf?.(pooled) ?? 0);
     if (used !== undefined) {
-      // A transaction that does not fit ends the share, so that its sender's later ones cannot overtake it.
       if ((used.gas > 0 || !mayFirstExceed) && used.gas + gas > gasShare) {
-        used.count = countMax;
+        if (sender !== "") used.heldSenders.add(sender);
         return void passedOver.push(pooled);
       }
       used.count++;
@@ -77,11 +80,11 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
   }
 
   const usedByAuthor = new Map<Waiting, Used>();
-  const usedByPool = { count: 0, bytes: 0, gas: 0 };
+  const usedByPool = nothingUsed();
   let entry = pool.oldest;
   for (const batch of rows.waitingBatches) {
     if (isFull()) break;
-    const used = batch.isOwn ? usedByPool : (usedByAuthor.get(batch.author) ?? { count: 0, bytes: 0, gas: 0 });
+    const used = batch.isOwn ? usedByPool : (usedByAuthor.get(batch.author) ?? nothingUsed());
     usedByAuthor.set(batch.author, used);
     for (const row of batch.rows) {
       if (!rows.isWaiting(row)) continue;
@@ -94,3 +97,5 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
   for (const pooled of passedOver) consider(pooled, undefined);
   return selected;
 }
+
+const nothingUsed = (): Used => ({ count: 0, bytes: 0, gas: 0, heldSenders: new Set() });

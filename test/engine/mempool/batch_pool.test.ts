@@ -166,10 +166,11 @@ t.test("M4, SP5: a block takes transactions in order of arrival, and first an eq
   t.same(select(6, 1_000, hashes(1, 2)), hashes(3, 4, 7, 8, 9, 5));
 });
 
-t.test("SP5: authors share the gas too; a first transaction may exceed the share, and none overtakes one that did not fit", async (t) => {
+t.test("SP5: authors share the gas too; a first transaction may exceed the share, and a sender's order is kept", async (t) => {
   const pools = createBatches();
-  pools.bring(1, all(1, 2, 3, 4));
-  pools.bring(2, all(5, 6));
+  const from = (sender: string, ...names: number[]) => names.map((name) => plain(name, { sender, nonce: name }));
+  pools.bring(1, from("mallory", 1, 2, 3, 4));
+  pools.bring(2, [...from("ada", 5), ...from("bob", 6)]);
   const hashOf = (pooled) => (typeof pooled === "number" ? pools.batches.rows.hashOf(pooled) : pooled.hash);
   /** `eighths` is the gas of the transactions 1 to 7. */
   function select(eighths, urgent = [], height = 1) {
@@ -184,4 +185,27 @@ t.test("SP5: authors share the gas too; a first transaction may exceed the share
   t.same(select([1, 1, 1, 1, 1, 1, 4], all(7)), hashes(7, 1, 2, 5, 6, 3, 4), "they share what priority transactions leave");
   t.same(select([8, 8, 8, 8, 1, 1], [], 1), hashes(1, 5, 6, 2, 3, 4));
   t.same(select([8, 8, 8, 8, 1, 1], [], 2), hashes(5, 6, 1, 2, 3, 4), "a flood of whole blocks goes last in every second block");
+  t.same(select([8, 8, 8, 8, 5, 1], [], 2), hashes(6, 1, 2, 3, 4, 5), "also behind a large call of another sender");
+});
+
+t.test("SP5: a transaction beyond the share holds back its sender's later ones, and no others of its author", async (t) => {
+  const gas = new Map(hashes(1, 2, 3, 4, 5, 6, 7).map((hash, at) => [hash, [8, 8, 8, 8, 5, 1, 1][at] / 8]));
+  const cases = [
+    { senders: ["ada", "bob", "ada"], order: [6, 1, 2, 3, 4, 5, 7] },
+    { senders: ["ada", "ada", "bob"], order: [7, 1, 2, 3, 4, 5, 6] },
+    { senders: ["", "", ""], order: [6, 7, 1, 2, 3, 4, 5] },
+  ];
+  for (const { senders, order } of cases) {
+    for (const store of ["peer", "own", "pool"]) {
+      const pools = createBatches();
+      const written = senders.map((sender, at) => plain(5 + at, { sender, nonce: at }));
+      pools.bring(1, all(1, 2, 3, 4));
+      if (store === "pool") for (const each of written) pools.pool.add(each);
+      else pools.bring(store === "own" ? "self" : 2, written);
+      const hashOf = (pooled) => (typeof pooled === "number" ? pools.batches.rows.hashOf(pooled) : pooled.hash);
+      const block = { countMax: 100, bytesMax: 1_000, height: Height.of(2), isCarried: () => false, isWorthy: () => true };
+      const selected = selectOpen(pools, { ...block, gasFractionOf: (pooled) => gas.get(hashOf(pooled)) });
+      t.same(selected.map(hashOf), hashes(...order), `${senders} in ${store}`);
+    }
+  }
 });
