@@ -1,12 +1,15 @@
 /** Rewrites the engine's WebAssembly so that it counts what it does (QL5), and bounds its stacks (QL7). The added code keeps its counters
  *  in unused low memory, and traps at a bound. It reads only the pinned build, so it validates nothing. */
 
-/** Byte addresses of the counters: the ticks that are left (64 bits), the depth of calls, and the lowest stack pointer so far. */
+/** Byte addresses of the counters: the ticks that are left (64 bits), the depth of calls in levels, and the lowest stack pointer so far. */
 export const TICKS_AT = 512;
 export const DEPTH_AT = 520;
 export const STACK_LOW_AT = 524;
 /** Above what SQLite's own 1,000 levels of JSON take, so that a stored value can be read from any statement. */
 export const DEPTH_MAX = 2_400;
+/** A long function has a large frame on the runtime's stack, so its call counts one more level for so many bytes of its code. */
+const CODE_BYTES_PER_LEVEL = 4_096;
+const CALL_LEVELS_MAX = 6;
 
 /** A call or a round of a loop counts its instructions, up to this many. A longer body has branches, and runs only a part of them. */
 const WEIGHT_MAX = 63;
@@ -92,7 +95,8 @@ function meteredBody(body: Uint8Array, { parameters, result }: Signature, stackF
     else if (op === OP.call || op === OP.callIndirect) isLeaf = false;
     else if (op === OP.globalSet && detail === 0) code.push(...notingStack(stackFloor));
   }
-  return joined(isLeaf ? [locals, code, [OP.end]] : [locals, ENTER, code, LEAVE, [OP.end]]);
+  const levels = Math.min(CALL_LEVELS_MAX, 1 + Math.floor(body.length / CODE_BYTES_PER_LEVEL));
+  return joined(isLeaf ? [locals, code, [OP.end]] : [locals, entering(levels), code, leaving(levels), [OP.end]]);
 }
 
 /** Returns the first operand of an instruction that names a global or has a prefix, and otherwise 0. */
@@ -128,14 +132,14 @@ function spending(amount: readonly number[], local: readonly number[]): number[]
   return [...BEFORE_AMOUNT, ...amount, OP.i64Sub, OP.localTee, ...local, ...STORE_TICKS, ...isNegative, ...TRAP_IF];
 }
 
-const ENTER = [
-  ...store(DEPTH_AT, [...load(DEPTH_AT), OP.i32Const, 1, OP.i32Add]),
+const entering = (levels: number): number[] => [
+  ...store(DEPTH_AT, [...load(DEPTH_AT), OP.i32Const, levels, OP.i32Add]),
   ...load(DEPTH_AT),
   ...constant(DEPTH_MAX),
   OP.i32GtU,
   ...TRAP_IF,
 ];
-const LEAVE = store(DEPTH_AT, [...load(DEPTH_AT), OP.i32Const, 1, OP.i32Sub]);
+const leaving = (levels: number): number[] => store(DEPTH_AT, [...load(DEPTH_AT), OP.i32Const, levels, OP.i32Sub]);
 
 function notingStack(floor: number): number[] {
   const pointer = [OP.globalGet, 0];

@@ -191,9 +191,13 @@ t.test("QL7: deep nesting fails the statement before it reaches the end of the r
     for (const json of [nested(500), nested(1_000), `${'{"a":'.repeat(1_000)}1${"}".repeat(1_000)}`])
       t.notMatch(run(`SELECT ${"length(".repeat(20)}${call}${")".repeat(20)}`, json).error?.message ?? "", /nested too deeply/, call);
   }
-  const chained = Array.from({ length: 3_000 }, (_, at) => `c${at + 1} AS (SELECT * FROM c${at})`);
-  const { result, error } = run(`WITH c0 AS (SELECT 1), ${chained.join()} SELECT * FROM c3000`);
-  t.ok(result === "workExceeded" || error.code === "tooBig");
+  const chained = (length, rest = "") => {
+    const tables = Array.from({ length }, (_, at) => `c${at + 1} AS (SELECT * FROM c${at}${rest})`);
+    return `WITH c0 AS (SELECT 1), ${tables.join()} SELECT * FROM c${length}`;
+  };
+  t.match(run(chained(200)).error, { code: "tooBig", message: /nested too deep$/ });
+  t.match(run(chained(8, `${" UNION ALL SELECT 2".repeat(60)} LIMIT 9`)).error, { code: "tooBig", message: /nested too deeply$/ });
+  t.equal(rows(chained(2, " UNION ALL SELECT 2".repeat(99))).length, 199, "the longest compound fits, also within another");
   t.match(run("SELECT json_set('{}', ?, 1)", `$${".a".repeat(50_000)}`).error, { name: "SqlError" });
   t.match(run("SELECT ? LIKE ?", "a".repeat(20_000), "%a".repeat(10_000)).error, { code: "tooBig", message: /pattern too complex/ });
   t.match(run(`${"SELECT * FROM (".repeat(800)}SELECT 1${")".repeat(800)}`).error, { name: "SqlError" });
