@@ -1,11 +1,11 @@
 /** Which validators a testnet's address may send its requests to (TN16). */
 
-import { isQuorumOf } from "../../chaos/checks/quorum.ts";
-import type { LiveStatus } from "./status.ts";
+import { quorumsOf } from "./quorum.ts";
+import { type LiveStatus, notSigningOf } from "./status.ts";
 
 export interface Health {
-  /** Takes the result of a poll. */
-  note(status: Pick<LiveStatus, "finalHeight" | "validators">, nowMs: number): void;
+  /** Takes the result of a poll, and the weights by validator. */
+  note(status: Pick<LiveStatus, "finalHeight" | "validators">, weights: readonly number[], nowMs: number): void;
   /** True for an honest validator that responds, keeps up with the chain, and has links with a quorum. */
   isHealthy(validator: number, isOpen: (from: number, to: number) => boolean): boolean;
 }
@@ -15,22 +15,21 @@ const LAG_MS_MAX = 2_000;
 
 export function createHealth(): Health {
   let rows: LiveStatus["validators"] = [];
+  let weights: readonly number[] = [];
   let heights: readonly { readonly height: number; readonly atMs: number }[] = [];
   let heightMin = 0;
   return {
-    note({ finalHeight, validators }, nowMs) {
+    note({ finalHeight, validators }, latestWeights, nowMs) {
       rows = validators;
+      weights = latestWeights;
       heightMin = heights.findLast(({ atMs }) => nowMs - atMs >= LAG_MS_MAX)?.height ?? heightMin;
       heights = [...heights.filter(({ atMs }) => nowMs - atMs < LAG_MS_MAX), { height: finalHeight, atMs: nowMs }];
     },
     isHealthy(validator, isOpen) {
       const own = rows[validator];
       if (own?.state !== "up" || (own.finalHeight ?? -1) < heightMin) return false;
-      const running = rows.flatMap(({ validator: other, state }) => (state === "up" || state === "byzantine" ? [other] : []));
-      const linked = running.filter((other) => other === validator || (isOpen(validator, other) && isOpen(other, validator)));
-      return isQuorumOf(
-        linked,
-        rows.map(() => 1),
+      return quorumsOf({ states: rows.map(({ state }) => state), weights, notSigning: notSigningOf(rows), isOpen }).linked.includes(
+        validator,
       );
     },
   };

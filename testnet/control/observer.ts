@@ -65,11 +65,12 @@ export function createObserver(options: ObserverOptions, parts: ObservedParts): 
     const shown = Array.from({ length: count }, (_, validator) =>
       stateOf(validator) === "up" && faults.isByzantine(validator) ? "byzantine" : stateOf(validator),
     );
+    const weights = parts.weights() ?? shown.map(() => 1);
     const ofValidators = statusOf({
       name: options.name,
       sample: { ...sample, finalHeight: lastFinal.height },
       states: shown,
-      weights: parts.weights() ?? shown.map(() => 1),
+      weights,
       rpcs: new Map(cluster.serving().map(({ validator, rpc }) => [validator, rpc])),
       isOpen,
       lastFinalMs: lastFinal.atMs,
@@ -87,7 +88,7 @@ export function createObserver(options: ObserverOptions, parts: ObservedParts): 
       ],
     });
     const status = { ...ofValidators, ...ofSigners };
-    health.note(status, nowMs());
+    health.note(status, weights, nowMs());
     options.onLook?.(status);
     return status;
   }

@@ -24,6 +24,8 @@ export interface Group {
 export interface Quorums {
   /** Each validator is in one, also if it is down. The largest comes first. */
   readonly groups: readonly Group[];
+  /** The running validators that reach a quorum and are reached by it, directly or through other running ones. */
+  readonly linked: readonly number[];
   /** Why no group has a quorum, or undefined if one has. */
   readonly why: string | undefined;
 }
@@ -35,18 +37,21 @@ export function quorumsOf(view: QuorumView): Quorums {
   const running = all.filter((validator) => states[validator] === "up" || states[validator] === "byzantine");
   const signers = running.filter((validator) => weights[validator] !== 0 && !notSigning.includes(validator));
   const votersOf = new Map<number, readonly number[]>();
-  for (const linked of groupsAmong(running, isOpen)) {
-    const own = linked.filter((validator) => signers.includes(validator));
+  const runningGroups = groupsAmong(running, isOpen);
+  for (const group of runningGroups) {
+    const own = group.filter((validator) => signers.includes(validator));
     for (const to of own)
       votersOf.set(
         to,
         own.filter((from) => from === to || isOpen(from, to)),
       );
   }
+  const hasQuorum = (group: readonly number[]): boolean => group.some((to) => isQuorumOf(votersOf.get(to) ?? [], weights));
   const groups = groupsAmong(all, isOpen)
-    .map((validators) => ({ validators, hasQuorum: validators.some((to) => isQuorumOf(votersOf.get(to) ?? [], weights)) }))
+    .map((validators) => ({ validators, hasQuorum: hasQuorum(validators) }))
     .sort((left, right) => right.validators.length - left.validators.length);
-  return { groups, why: groups.some(({ hasQuorum }) => hasQuorum) ? undefined : whyNone(view, signers, [...votersOf.values()]) };
+  const linked = runningGroups.filter(hasQuorum).flat();
+  return { groups, linked, why: linked.length > 0 ? undefined : whyNone(view, signers, [...votersOf.values()]) };
 }
 
 /** The strongly connected components, each in ascending order. */

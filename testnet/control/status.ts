@@ -3,6 +3,7 @@
 
 import { isQuorumOf } from "../../chaos/checks/quorum.ts";
 import type { ValidatorState } from "../../chaos/report/validator_state.ts";
+import { STANDING_WORDS, standingOf } from "../../client/group_standing.ts";
 import { toHex } from "../../types/bytes.ts";
 import { type Equivocation, earliestEquivocations } from "../../types/rpc/equivocation.ts";
 import type { GuestRow } from "../guests/guests.ts";
@@ -100,8 +101,7 @@ export function statusOf(view: StatusView): LiveStatus {
     };
   });
   const quietMs = Math.max(0, Math.round(nowMs - view.lastFinalMs));
-  const notSigning = validators.flatMap((row) => (row.isSigning === false ? row.validator : []));
-  const { groups, why: noQuorum } = quorumsOf({ ...view, notSigning });
+  const { groups, why: noQuorum } = quorumsOf({ ...view, notSigning: notSigningOf(validators) });
   const equivocations = earliestEquivocations(states.map((_, validator) => sample.statuses.get(validator)?.equivocations));
   const why = conflictMessage(view) ?? noQuorum ?? (quietMs > QUIET_MS_MAX ? waitingMessage(validators) : undefined);
   return {
@@ -121,6 +121,9 @@ export function statusOf(view: StatusView): LiveStatus {
     validators,
   };
 }
+
+export const notSigningOf = (rows: readonly ValidatorRow[]): number[] =>
+  rows.flatMap((row) => (row.isSigning === false ? row.validator : []));
 
 function conflictMessage({ conflicts }: StatusView): string | undefined {
   return conflicts.length === 0 ? undefined : `validators disagree about what is final: ${conflicts.join("; ")}`;
@@ -190,7 +193,7 @@ export function describeStatus(status: LiveStatus): string {
     verdict,
     ...(why === null ? [] : [`  why     ${why}`]),
     ...(faults.length === 0 ? ["  faults  none"] : faults.map(({ fault, forMs }) => `  fault   ${fault}, for ${seconds(forMs)}`)),
-    ...(groups.length > 1 ? [`  groups  ${groups.map(describeGroup).join(", ")}`] : []),
+    ...(groups.length > 1 ? [`  groups  ${groups.map((group) => describeGroup(group, status)).join("; ")}`] : []),
     ...equivocations.map((message) => `  proven  ${message}`),
     `  load    ${load}, ${transactionsFinal} final so far${finalityMs === null ? "" : `, lately after ${finalityMs} ms`}`,
     "",
@@ -200,8 +203,8 @@ export function describeStatus(status: LiveStatus): string {
   ].join("\n");
 }
 
-const describeGroup = ({ validators, hasQuorum }: Group): string =>
-  `{${validators.join(", ")}} has ${hasQuorum ? "a quorum" : "no quorum"}`;
+const describeGroup = (group: Group, status: LiveStatus): string =>
+  `{${group.validators.join(", ")}}: ${STANDING_WORDS[standingOf(group, status)]}`;
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 

@@ -2,6 +2,7 @@
  *  partition. The validator moves only when the testnet reports that. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
+import { STANDING_WORDS, standingOf } from "../../group_standing.ts";
 import type { TestnetStatus } from "../feed/testnet.ts";
 import type { Run } from "./acts.tsx";
 import { movedTo, partitionCommand } from "./groups.ts";
@@ -66,7 +67,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
         {(run === undefined ? groups : [...groups, []]).map((group, island) => (
           <fieldset
             key={group[0] ?? "new"}
-            class={`island ${standingOf(status, island)} ${drag?.over === island ? "over" : ""}`}
+            class={`island ${standingAt(status, island)} ${drag?.over === island ? "over" : ""}`}
             data-island={island}
             aria-label={group.length === 0 ? "A new group" : `Group ${island + 1}`}
           >
@@ -96,7 +97,7 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
                 </button>
               );
             })}
-            {group.length > 0 && <small class="quorum">{STANDINGS[standingOf(status, island)]}</small>}
+            {group.length > 0 && <small class="quorum">{STANDINGS[standingAt(status, island)]}</small>}
           </fieldset>
         ))}
       </div>
@@ -107,13 +108,11 @@ export function Islands({ status, chosen, choose, run }: IslandsProps) {
   );
 }
 
-const STANDINGS = { new: "", voting: "has a quorum", stalled: "connected, but stalled", lacking: "no quorum" } as const;
+const STANDINGS = { new: "", ...STANDING_WORDS } as const;
 
-/** stalled: enough validators run and reach each other, and yet nothing becomes final, as when their links lose most messages. */
-function standingOf({ groups, isFinal }: TestnetStatus, island: number): keyof typeof STANDINGS {
-  const group = groups[island];
-  if (group === undefined) return "new";
-  return group.hasQuorum ? (isFinal ? "voting" : "stalled") : "lacking";
+function standingAt(status: TestnetStatus, island: number): keyof typeof STANDINGS {
+  const group = status.groups[island];
+  return group === undefined ? "new" : standingOf(group, status);
 }
 
 const stateOf = ({ states, notSigning }: TestnetStatus, validator: number): string =>

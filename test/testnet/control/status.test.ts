@@ -6,6 +6,7 @@ import { createHealth } from "../../../testnet/control/health.ts";
 import { describeStatus, type LiveStatus, type StatusView, statusOf } from "../../../testnet/control/status.ts";
 import type { ValidatorStatus } from "../../../testnet/monitor/rpc_shapes.ts";
 
+const EQUAL = [1, 1, 1, 1];
 const WAITS = "view 9: waiting for v1 to propose";
 
 function look(
@@ -91,7 +92,15 @@ t.test("TN60: a group has a quorum only if enough of its validators run, sign, a
     t.match(status, { isFinal: false, groups: [{ hasQuorum: false }], why: /only 0, 3 can vote \(v1 does not sign, v2 is killed\)$/ });
     t.match(describeStatus(status), /1 +up, not signing/);
   }
-  t.match(describeStatus(look({ isOpen: (from) => from !== 0 })), /groups +\{1, 2, 3\} has a quorum, \{0\} has no quorum/);
+});
+
+t.test("TN60: the status says of a group what the console says", async (t) => {
+  const isOpen = (from: number): boolean => from !== 0;
+  t.match(describeStatus(look({ isOpen })), /groups +\{1, 2, 3\}: has a quorum; \{0\}: no quorum\n/);
+  t.match(
+    describeStatus(look({ isOpen, nowMs: 20_000 })),
+    /NOTHING BECOMES FINAL.*\{1, 2, 3\}: connected, but stalled; \{0\}: no quorum\n/s,
+  );
 });
 
 t.test("describeStatus: traders count as load, and a killed validator's cells stay in their columns", async (t) => {
@@ -108,7 +117,7 @@ t.test("describeStatus: traders count as load, and a killed validator's cells st
 t.test("TN16: a validator is healthy if it is honest, responds, keeps up, and has links with a quorum", async (t) => {
   const health = createHealth();
   const healthy = (isOpen = (_from: number, _to: number): boolean => true) => [0, 1, 2, 3].filter((each) => health.isHealthy(each, isOpen));
-  health.note(look(), 0);
+  health.note(look(), EQUAL, 0);
   t.same(healthy(), [0, 1, 2, 3]);
   t.same(
     healthy((from, to) => from !== 0 && to !== 0),
@@ -125,10 +134,22 @@ t.test("TN16: a validator is healthy if it is honest, responds, keeps up, and ha
     [],
     "two against two",
   );
-  health.note(look({ heights: [8, 20, 20, 20] }), 1_000);
+  health.note(look({ heights: [8, 20, 20, 20] }), EQUAL, 1_000);
   t.same(healthy(), [0, 1, 2, 3], "a short lag is normal");
-  health.note(look({ heights: [8, 30, 30, 30] }), 3_000);
+  health.note(look({ heights: [8, 30, 30, 30] }), EQUAL, 3_000);
   t.same(healthy(), [1, 2, 3]);
-  health.note(look({ heights: [30, 30, 30], states: ["up", "byzantine", "up", "up"] }), 4_000);
+  health.note(look({ heights: [30, 30, 30], states: ["up", "byzantine", "up", "up"] }), EQUAL, 4_000);
   t.same(healthy(), [0, 2]);
+});
+
+t.test("TN16, TN60: health counts weights, and no vote of a validator that does not sign", async (t) => {
+  const healthy = (status: LiveStatus, weights: readonly number[], cutOff: number) => {
+    const health = createHealth();
+    health.note(status, weights, 0);
+    return [0, 1, 2, 3].filter((each) => health.isHealthy(each, (from, to) => from !== cutOff && to !== cutOff));
+  };
+  t.same(healthy(look(), [10, 1, 1, 1], 0), [0], "the heavy validator is a quorum, and the three others are none");
+  const wiped = { ...look(), validators: look().validators.map((row) => ({ ...row, isSigning: row.validator !== 1 })) };
+  t.same(healthy(wiped, EQUAL, 0), []);
+  t.same(healthy(wiped, EQUAL, -1), [0, 1, 2, 3], "it still serves clients");
 });
