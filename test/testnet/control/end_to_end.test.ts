@@ -119,3 +119,16 @@ t.test(
     t.same(await readdir(root), [], "no file is left");
   },
 );
+
+t.test("up names the application, its page and its command, and status repeats the page", async (t) => {
+  try {
+    const { text, result } = await notify("up", "--validators", "1", "--application", "examples/names.ts");
+    const page = `names, at ${result.url}/#/module/names\n`;
+    t.equal(/^Application +(.*\n)/m.exec(text)?.[1], page);
+    t.match(text, /^ +Use it +npx sealstone module names\b/m);
+    t.notMatch(text, /sealstone pay/);
+    t.match((await notify("status")).text, page);
+  } finally {
+    t.match(await notify("down"), { exitCode: 0 });
+  }
+});

@@ -38,6 +38,14 @@ t.test("VD2: renderChaosPage: a fault without effect and an unchecked check are 
   t.notMatch(page, /Passed|>held</);
 });
 
+t.test("renderChaosPage: the tables say which times of a fault were planned, and which measured", async (t) => {
+  const faults = [{ path: "faults[0]", fault: "V2 is killed from 1 s to 5 s", count: 1, unit: "kills", isOptional: false }];
+  const sections = renderChaosPage([{ ...SAMPLE_RUN, verdict: verdictWith({ faults }) }]).split("<h2>");
+  const under = (title: string) => sections.find((section) => section.startsWith(`${title}</h2>`));
+  t.match(under("Effects"), /Fault, with its planned times.*V2 is killed from 1 s to 5 s/s);
+  t.match(under("Faults"), /Measured start and end.*V0 cannot hear V1/s);
+});
+
 t.test("TN12: renderChaosPage: a failed run says who failed, when, and what the validators said, without markup of theirs", async (t) => {
   const page = renderChaosPage([{ ...failedWith([LATE]), name: "<script>x</script>" }]);
   t.match(page, "Failed: V2 did not catch up in time.");
