@@ -45,12 +45,12 @@ export function NodeChoice({ feed, label }: { readonly feed: Feed; readonly labe
 }
 
 export function SourceWarning({ feed }: { readonly feed: Feed }) {
-  const { nodes, viewpoint, isChosen, finalHeight } = useStore(feed.state);
+  const { nodes, viewpoint, isChosen, finalHeight, testnet } = useStore(feed.state);
   const [why] = useStore(failures).values();
   const name = useStore(sourceName);
   const { status, isCurrent } = nodes[viewpoint] ?? {};
-  const behind = isChosen && status !== undefined && !isCurrent ? finalHeight - status.finalHeight : 0;
-  if (why === undefined && behind === 0) return null;
+  const behind = status === undefined || isCurrent ? 0 : Math.max(finalHeight, testnet?.finalHeight ?? 0) - status.finalHeight;
+  if (why === undefined && behind <= 0) return null;
   return (
     <p class="source-warning" role="alert">
       {name} {why ?? `is ${countOf(behind, "block")} behind`}, so this page may be incomplete or out of date.{" "}

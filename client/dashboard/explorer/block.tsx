@@ -12,14 +12,14 @@ import type { Units } from "../units.ts";
 import { countOf, dateText, numberText, shortHash } from "../words.ts";
 import { Facts, Nothing } from "./facts.tsx";
 import { resultText } from "./reasons.ts";
-import { blockOf, type ShownBlock } from "./responses.ts";
+import { blockOf, isUnexecuted, type ShownBlock } from "./responses.ts";
 import { useResponse } from "./use_response.ts";
 
 const ROWS_FIRST = 50;
 const certified = select(certificateRoute.response, [{ certificate: ["signers", { ballot: ["kind", "height"] }] }]);
 
 export function BlockPage({ node, name, units }: { readonly node: string; readonly name: string; readonly units: Units }) {
-  const block = useResponse(`${node}/v1/blocks/${encodeURIComponent(name)}`, blockOf);
+  const block = useResponse(`${node}/v1/blocks/${encodeURIComponent(name)}`, blockOf, isUnexecuted);
   const question = block ? ({ type: "block", height: block.height as Height } as const) : undefined;
   const proof = useProof<"block">(node, question, `${block?.height}`);
   const finality = useResponse(block ? `${node}/v1/certificates/${block.height}?fast=1` : undefined, certified.read);
@@ -75,10 +75,14 @@ function isShown({ value, header }: Extract<Checked<"block">, { readonly ok: tru
   );
 }
 
-function Results({ block: { results } }: { readonly block: ShownBlock }) {
+function Results({ block }: { readonly block: ShownBlock }) {
+  const { results } = block;
   const [count, setCount] = useState(ROWS_FIRST);
   const shown = results.slice(0, count);
-  if (results.length === 0) return <p class="soft">This block has no transactions.</p>;
+  // A builder's bundle is known only by its receipts.
+  const isEmpty = block.transactionCount === 0 && results.length === 0 && (block.builder === undefined || !isUnexecuted(block));
+  if (isEmpty) return <p class="soft">This block has no transactions.</p>;
+  if (isUnexecuted(block)) return <p role="status">This block is final, but not executed yet.</p>;
   return (
     <>
       <Table

@@ -42,6 +42,9 @@ export function blockOf(json: unknown) {
   return response && { ...response, results };
 }
 
+/** A block is final before it is executed. Until then its `results` are empty. */
+export const isUnexecuted = ({ receipts }: ShownBlock): boolean => receipts === undefined;
+
 export function detailsOf(json: unknown): Details | undefined {
   const response = details.read(json);
   return response && describeTransaction(response, response.times);

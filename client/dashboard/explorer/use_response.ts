@@ -10,11 +10,12 @@ import { noteFailure } from "../source.tsx";
 const AGAIN_MS = 1_000;
 
 /** Returns null only if the node says that it has no such item, or if `read` does. Returns undefined until the node has responded. An item
- *  that was found stays while the node does not respond. */
+ *  that was found stays while the node does not respond. `again` is the period of polling in milliseconds, or a constant function that
+ *  says whether an item is still incomplete. */
 export function useResponse<Value>(
   url: string | undefined,
   read: (json: unknown) => Value | null | undefined,
-  everyMs?: number,
+  again?: number | ((value: Value) => boolean),
 ): Value | null | undefined {
   const [known, setKnown] = useState<{ readonly url: string; readonly value: Value | null | undefined } | undefined>(undefined);
   useEffect(() => {
@@ -33,7 +34,8 @@ export function useResponse<Value>(
       // One failure may be a busy node.
       const isLost = failures > (value === undefined ? 0 : 1);
       noteFailure(ending, isLost ? (found.type === "failed" ? found.why : UNREADABLE) : undefined);
-      const againMs = everyMs ?? (fresh === undefined || fresh === null ? AGAIN_MS : undefined);
+      const isAwaited = fresh === undefined || fresh === null || (typeof again === "function" && again(fresh));
+      const againMs = typeof again === "number" ? again : isAwaited ? AGAIN_MS : undefined;
       if (againMs !== undefined) callOff = after(whileSeen(againMs), () => void look());
     };
     void look();
@@ -42,6 +44,6 @@ export function useResponse<Value>(
       ending.abort();
       noteFailure(ending, undefined);
     };
-  }, [url, everyMs]);
+  }, [url, again]);
   return known?.url === url ? known?.value : undefined;
 }

@@ -79,7 +79,7 @@ export function startFeed(site: Site): Feed {
   const looks: NodeStatus[][] = site.nodes.map(() => []);
   const answers = site.nodes.map(() => true);
   const control = site.token === undefined ? undefined : createControl(site.token, askTestnet);
-  const currentHeightAfter = createCurrentHeight();
+  let currentHeightAfter = createCurrentHeight();
   let window: ViewWindow = createViewWindow(SPAN_MS);
   let chosen: number | undefined;
   let viewpoint = 0;
@@ -162,7 +162,8 @@ export function startFeed(site: Site): Feed {
       site.testnet === undefined ? [await ask("v1/status")] : listOf(await ask("statuses"), (each) => each, site.nodes.length);
     for (const index of site.nodes.keys()) takeStatus(index, nodeStatusOf(reported?.[index]));
     const before = viewpoint;
-    currentHeight = currentHeightAfter(Math.max(0, ...rowsOf().map(({ status }) => status?.finalHeight ?? 0)), Date.now());
+    const polledHeight = Math.max(0, ...rowsOf().map(({ status }) => status?.finalHeight ?? 0));
+    currentHeight = currentHeightAfter(polledHeight, Date.now(), Math.max(highest.height, testnet?.finalHeight ?? 0));
     chooseViewpoint();
     // The views bring most updates, but not while their node is slow or gone.
     const isOverdue = Date.now() - state.value.nowMs > STATUS_PACE.lively;
@@ -174,8 +175,14 @@ export function startFeed(site: Site): Feed {
     answers[index] = status !== undefined;
     const own = looks[index];
     if (status === undefined || own === undefined) return;
-    // A new testnet runs at this address. Against the state of the old one, its nodes' data would look invalid.
-    if (site.testnet !== undefined && status.chainId !== (own[0] ?? status).chainId) return location.reload();
+    if (status.chainId !== (own[0] ?? status).chainId) {
+      // A new testnet runs at this address. Against the state of the old one, its nodes' data would look invalid.
+      if (site.testnet !== undefined) return location.reload();
+      // The node runs another chain now, and is not behind the old one.
+      own.length = 0;
+      highest = { height: 0, atMs: undefined };
+      currentHeightAfter = createCurrentHeight();
+    }
     hasMarkets ||= status.hasMarkets;
     hasMoney = status.hasMoney;
     // The node has restarted, so its counters were reset.

@@ -7,6 +7,8 @@ import { ask, numberOf } from "../ask.ts";
 export interface TestnetStatus {
   readonly name: string;
   readonly isFinal: boolean;
+  /** The highest that the testnet has seen, even if those validators are down now. */
+  readonly finalHeight: number;
   readonly why: string | undefined;
   readonly faults: readonly { readonly fault: string; readonly forMs: number }[];
   readonly loadPerSecond: number;
@@ -90,6 +92,7 @@ export function testnetStatusOf(value: unknown): TestnetStatus | undefined {
     healthy: indices.read(json.healthy) ?? [],
     guests: guests.read(json.guests) ?? [],
     isFinal: json.isFinal === true,
+    finalHeight: numberOf(json.finalHeight) ?? 0,
     why: textOf(json.why),
     ...(json.signers !== undefined && { standbys: Object.fromEntries(listOf(json.signers, standbyOf, VALIDATORS_MAX) ?? []) }),
     faults: listOf(json.faults, faultOf, FAULTS_MAX) ?? [],

@@ -3,14 +3,17 @@
 /** A node is current if it has the blocks that were final this long ago. */
 const LAG_MS_MAX = 2_000;
 
-/** Returns a function that takes the highest final height of each poll, and gives the height that a current node has. */
-export function createCurrentHeight(): (height: number, nowMs: number) => number {
+/** Returns a function that takes the highest final height of each poll, and gives the height that a current node has. `knownHeight` is
+ *  what other sources have reported. The result never falls, since a block stays final when its nodes stop responding. */
+export function createCurrentHeight(): (height: number, nowMs: number, knownHeight?: number) => number {
   let recent: readonly { readonly height: number; readonly atMs: number }[] = [];
   let heightMin: number | undefined;
-  return (height, nowMs) => {
+  let highest = 0;
+  return (height, nowMs, knownHeight = 0) => {
+    highest = Math.max(highest, height, knownHeight);
     // Without an earlier poll, as in a tab that has just opened, only the highest nodes are known to be current.
     heightMin = recent.findLast(({ atMs }) => nowMs - atMs >= LAG_MS_MAX)?.height ?? heightMin ?? height;
-    recent = [...recent.filter(({ atMs }) => nowMs - atMs < LAG_MS_MAX), { height, atMs: nowMs }];
+    recent = [...recent.filter(({ atMs }) => nowMs - atMs < LAG_MS_MAX), { height: highest, atMs: nowMs }];
     return heightMin;
   };
 }

@@ -150,6 +150,8 @@ t.test("no answer is never shown as an absence, and nothing is shown that was on
   await using testnet = await startTestnet(options);
   await browse(t, testnet, async (page) => {
     await checkExplorer(t, page, testnet);
+    await checkUnexecuted(t, page, testnet);
+    await checkFallback(t, page, testnet);
     await checkConsole(t, page, testnet);
     await checkFaucet(t, page, testnet);
     await checkEquivocation(t, page, testnet);
@@ -209,6 +211,44 @@ async function checkExplorer(t: Test, page: Page, testnet: Testnet): Promise<voi
   await page.getByText(/has no final block 1000000/).waitFor();
   await open(page, `block/${(await testnet.status()).finalHeight + 4}`);
   await t.resolves(page.locator(".title .seal.proven").waitFor(), "a block that was opened too early appears");
+}
+
+/** A real block is unexecuted only for a moment, so the responses lose their receipts on the way. */
+async function checkUnexecuted(t: Test, page: Page, testnet: Testnet): Promise<void> {
+  const [payer, payee] = testnet.accounts;
+  const { hash, height } = await createClient({ url: testnet.urls[1], chainId: testnet.chainId, account: payer }).pay({
+    to: payee.id,
+    amount: "1",
+  });
+  await page.route(`**/v1/blocks/${height}`, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { ...(await response.json()), receipts: undefined, bundleReceipts: undefined } });
+  });
+  await open(page, `block/${height}`);
+  await page.getByText("This block is final, but not executed yet.").waitFor();
+  t.notMatch(await page.locator("main").textContent(), /has no transactions/);
+  await page.unrouteAll({ behavior: "wait" });
+  await t.resolves(page.locator(`a[href='#/transaction/${hash}']`).waitFor(), "the results appear without a reload");
+}
+
+async function checkFallback(t: Test, page: Page, testnet: Testnet): Promise<void> {
+  const [payer, payee] = testnet.accounts;
+  await open(page, "blocks");
+  await testnet.command("partition 1,2,3/0");
+  await createClient({ url: testnet.urls[1], chainId: testnet.chainId, account: payer }).pay({ to: payee.id, amount: "1" });
+  await testnet.status();
+  for (const validator of [1, 2, 3]) await testnet.kill(validator);
+  const warning = page.getByRole("alert").filter({ hasText: /^v0 is \d+ blocks? behind/ });
+  await warning.waitFor();
+  await pause(4_000);
+  t.equal(await warning.count(), 1, "the page has fallen back to v0 by itself, and keeps warning");
+  await page.reload();
+  await t.resolves(warning.waitFor(), "a reload does not hide it");
+  for (const validator of [1, 2, 3]) await testnet.restart(validator);
+  await testnet.heal();
+  await warning.waitFor({ state: "detached" });
+  await open(page, "");
+  await page.locator(".headline.final").waitFor();
 }
 
 async function checkConsole(t: Test, page: Page, testnet: Testnet): Promise<void> {

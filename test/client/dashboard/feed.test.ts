@@ -115,6 +115,13 @@ t.test("bandsAfter: faults and validators that are not up, from their beginning 
   t.match(healed, [{ toMs: NOW + 1_000 }, { label: "v1 killed", fromMs: NOW, toMs: undefined }]);
 });
 
+t.test("createCurrentHeight: a node that is behind does not become current when the others stop responding", async (t) => {
+  const seen = createCurrentHeight();
+  t.same([seen(20, 0), seen(9, 1_000), seen(9, 3_000), seen(9, 9_000)], [20, 20, 20, 20]);
+  const told = createCurrentHeight();
+  t.same([told(9, 0, 20), told(9, 2_000, 20), told(9, 9_000)], [9, 20, 20], "a page that opens later learns it from the testnet");
+});
+
 t.test("bestNodeOf: the page leaves a node that is down, behind or cut off, and otherwise stays", async (t) => {
   const heightAfter = createCurrentHeight();
   t.same([heightAfter(10, 0), heightAfter(11, 1_000), heightAfter(12, 2_000), heightAfter(13, 3_000)], [10, 10, 10, 11]);
