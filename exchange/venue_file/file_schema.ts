@@ -3,6 +3,7 @@
 import * as z from "zod";
 import type { PlannableModule } from "../../node/config/named_modules.ts";
 import { readableFieldsOf } from "../../node/config/plan_values.ts";
+import { consortium } from "../../types/modules/consortium.ts";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
 import { CORE_SHAPE } from "./core_schema.ts";
 import { keys } from "./fields.ts";
@@ -11,9 +12,10 @@ import type { VenueModuleEntry, VenueSection } from "./venue.ts";
 /** In its latest version. */
 export type KnownModule = PlannableModule & { readonly section: VenueSection | undefined };
 
-/** Each module once, in the order of the list. */
+/** Each module once, in the order of the list. A consortium has no money, and so is no venue. */
 export function knownModulesOf(entries: readonly VenueModuleEntry[]): Promise<readonly KnownModule[]> {
-  const latest = entries.filter((entry) => entries.findLast(({ api }) => api.name === entry.api.name) === entry);
+  const possible = entries.filter(({ api }) => api.name !== consortium.name);
+  const latest = possible.filter((entry) => possible.findLast(({ api }) => api.name === entry.api.name) === entry);
   return Promise.all(
     latest.map(async (entry) => ({
       ...(await entry.commands?.())?.commands,

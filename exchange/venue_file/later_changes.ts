@@ -115,7 +115,6 @@ export const LATER_CHANGES: readonly LaterChange[] = [
   planned("modules.validity", "accountFee proofEvery exit", ""),
   planned("modules.hidden", "accountFee patience pools", "The plan opens the pools that it lists, and closes none."),
   planned("modules.revision", "recordDeposit recordsMax", ""),
-  planned("modules.consortium", "applicationVersion applicationHash", "`upgrade plan` takes them from the application's file."),
 
   never("", "name", "It is hashed into the chain id, which every signature names."),
   never("assets.*", "decimals", "Every balance and every signed amount counts in them."),
