@@ -118,5 +118,5 @@ t.test("export k8s: objects that Kubernetes accepts", onceIfThere, async (t) => 
   files.push("-f", join(await exportedVenue("k8s", {}), "reporter-1.yaml"));
   const { exitCode, stdout, stderr } = await api.kubectl("apply", "--dry-run=server", "--validate=strict", ...files);
   t.match({ exitCode, stderr }, { exitCode: 0, stderr: /^$/ });
-  t.equal(stdout.trim().split("\n").length, 12);
+  t.equal(stdout.trim().split("\n").length, 13);
 });

@@ -62,7 +62,12 @@ function moduleClientOf({ ledger }: Venue, api: ModuleApi): object {
       return { ok: true, value: result.output };
     },
   ]);
-  return { ...Object.fromEntries(queries), operations: Object.fromEntries(operations) };
+  async function get() {
+    assert(!ledger.modules.active.some((each) => each.api.id === api.id), "the SDK reads only tables of modules that the venue lacks");
+    return { ok: false, reason: "moduleInactive" };
+  }
+  const tables = Object.keys(api.tables).map((name) => [name, { get }]);
+  return { ...Object.fromEntries([...tables, ...queries]), operations: Object.fromEntries(operations) };
 }
 
 function execute(venue: Venue, name: string, operations: Operations, { urgent = false, atomic = !urgent }: TransactionOptions): Receipt {
