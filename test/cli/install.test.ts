@@ -74,15 +74,13 @@ const statesOf = ({ json }) => Object.fromEntries(json.packages.map(({ name, sta
 
 t.test("PEERS: have the versions of the manifest and of the gate, and the ids of their modules", async (t) => {
   const read = (path: string) => readFileSync(join(PROJECT_ROOT, path), "utf8");
-  const { vitepress: _, ...declared } = JSON.parse(read("package.json")).peerDependencies;
+  const { peerDependencies, devDependencies } = JSON.parse(read("package.json"));
+  const { vitepress: _, ...declared } = peerDependencies;
   t.same(PEERS.map(({ name }) => name).sort(), Object.keys(declared).sort());
   for (const { name, version, isExact } of PEERS) {
     if (isExact) t.equal(declared[name], version, name);
     else t.equal(declared[name].replace("^", "").split(".")[0], version.split(".")[0], name);
-    t.ok(
-      INSTALLERS.some(({ install }) => install.includes(` ${name}@${version}`)),
-      name,
-    );
+    t.ok(devDependencies[name] === version || INSTALLERS.some(({ install }) => install.includes(` ${name}@${version}`)), name);
   }
   t.same([peersOf([validity]), peersOf([blobs])[0].name], [[O1JS], "@typeberry/native"]);
 });

@@ -15,6 +15,9 @@ import { brokenRoutes, listRoutes, type OpenApi } from "./openapi_surface.ts";
 
 t.setTimeout(240_000);
 
+/** It described a peer from before 0.7.0, which a node now refuses. */
+const NEVER_SENT = ".markets: value=olderRelease";
+
 const readJson = (directory: string, name: string): unknown => JSON.parse(readFileSync(join(directory, name), "utf8"));
 
 async function changedResponses(node: LocalNode, recorded: Record<string, Answer>): Promise<string[]> {
@@ -54,7 +57,7 @@ async function withoutWrongProofs(t, node: LocalNode, recorded: Record<string, A
 async function compareDescriptions(t, { release, directory, validator, builder }): Promise<void> {
   const routes = listRoutes(await jsonOf<OpenApi>(builder, "openapi.json"));
   t.strictSame(
-    brokenRoutes(readJson(directory, "routes.json") as Listing, routes),
+    brokenRoutes(readJson(directory, "routes.json") as Listing, routes).filter((broken) => !broken.endsWith(NEVER_SENT)),
     [],
     "the OpenAPI document has every route, parameter and field",
   );
