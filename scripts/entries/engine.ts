@@ -43,9 +43,12 @@ export { type Field, type Infer, t } from "../../types/schema/index.ts";
 export type { DefinedApplication, TestChain, TestChainOptions };
 
 /** Runs an application on the real ledger in this process, for its tests. Only this call loads the ledger. */
-export async function createTestChain<A extends DefinedApplication>(application: A, options?: TestChainOptions<A>): Promise<TestChain<A>> {
+export async function createTestChain<A extends DefinedApplication>(
+  application: A,
+  options: TestChainOptions<A> = {},
+): Promise<TestChain<A>> {
   const { openTestChain } = await import("../../ledger/modules/test_chain.ts");
-  if (options?.members === undefined) return openTestChain(application, options);
+  if (options.members === undefined) return openTestChain(application, options);
   const parts = await Promise.all([import("../../modules/members/state/index.ts"), import("../../modules/consortium/state/index.ts")]);
   return openTestChain(
     application,

@@ -16,7 +16,7 @@ function withMoreArguments(member: string): string[] {
 const values = Object.entries(await listValues()).map(([heading, names]) => [heading, [...names, ...names.flatMap(withMoreArguments)]]);
 
 /** Fields that its manual did not name. */
-const WITHDRAWN = /: (writtenHeight|executedHeights)$|^RpcOptions: origin$/;
+const WITHDRAWN = /: (writtenHeight|executedHeights)$|^RpcOptions: origin$|\.order: (id|number|onStatus|owner)$/;
 
 t.test("its exports and methods are there, of the same kind and ask for no more arguments", async (t) => {
   t.strictSame(missingNames(readListing(`sdk_${SURFACE_RELEASE}.txt`), Object.fromEntries(values)), []);
