@@ -48,7 +48,9 @@ t.test("UP11, X64: a drafted plan upgrades the markets and gives the venue keys,
   const [{ suite: bls }, sealing] = await Promise.all([loadBlsBackend(), loadSealingBackend()]);
   const parameters = { ...DEFAULT_PARAMETERS, feeAsset: FEE_ASSET, heartbeatMs: 50 };
   const network = { validators: 1, builders: 0, accounts: 3, takesBids: false, application: "ledger", receipts: true };
-  const files = await writeNetworkFiles({ directory, ...network, parameters, bls, sealing });
+  // Without a plan the markets begin in version 1.
+  const amendGenesis = async ({ plan: _, ...genesis }) => genesis;
+  const files = await writeNetworkFiles({ directory, ...network, parameters, bls, sealing, amendGenesis });
   const { configPath } = files.validators[0];
   const validator = accountFromSeed((await readKeyFile((await readConfig(configPath)).keyFile, RELEASED_PASSPHRASE)).ed25519Seed);
   let node = await startLocal(t, configPath);
