@@ -100,7 +100,7 @@ t.test("the guide's attack breaks agreement on real validators of both runtimes,
 });
 
 t.test("EF5: a strategy that throws on a real validator fails the run with its error", async (t) => {
-  const strategy = createFolder(t).write("broken.mjs", strategyText('onView(view) { if (view > 8) throw new Error("oops"); }'));
+  const strategy = createFolder(t).write("broken.mjs", strategyText('onView(view) { if (view > 2) throw new Error("oops"); }'));
   const scenario = { ...scenarioOf(), validators: 4, byzantine: [{ validator: 3, strategy, optional: true }] };
   await t.rejects(runScenario({ scenario }), { message: /FAILED.*the strategy broken\.mjs threw in onView: Error: oops/s });
 });
