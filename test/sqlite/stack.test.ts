@@ -13,7 +13,8 @@ const TOO_DEEP = "SqlError: the statement or a value is nested too deeply";
 /** For each kind of statement, the ways in which it has ended. */
 function endsOf(flag: string, thread: string, fraction: number): Record<string, string[]> {
   const args = scriptArgs(OWN_RUNTIME, join(import.meta.dirname, "deep_statements.ts"), [thread, `${fraction}`]);
-  const flagged = OWN_RUNTIME === "deno" ? args.toSpliced(1, 0, `--v8-flags=${flag}`) : [flag, ...args];
+  // Our own flags plant a bug, if there is one.
+  const flagged = OWN_RUNTIME === "deno" ? args.toSpliced(1, 0, `--v8-flags=${flag}`) : [...process.execArgv, flag, ...args];
   return JSON.parse(execFileSync(process.execPath, flagged, { encoding: "utf8", timeout: 120_000 }));
 }
 

@@ -46,6 +46,13 @@ t.test("values come back as they were bound", async (t) => {
   t.match(run("SELECT '\ud800'").error, { message: /not well-formed/ });
 });
 
+t.test("QL1: a value comes back whole from pages that lie in several chunks", async (t) => {
+  const { rows, run } = await open();
+  const bytes = Uint8Array.from({ length: 200_000 }, (_, at) => 1 + (at % 251));
+  t.equal(run("INSERT INTO tags VALUES (NULL, ?)", bytes).result, "ok");
+  t.strictSame(rows("SELECT tag = ? AS isSame FROM tags", bytes), [{ isSame: 1 }]);
+});
+
 t.test("get, all and run; a write that is read with get runs to its end", async (t) => {
   const { act, rows, run } = await open();
   t.strictSame(act((db) => db.get("INSERT INTO notes (text) VALUES ('a'), ('b'), ('c') RETURNING id")).value, { id: 1 });
