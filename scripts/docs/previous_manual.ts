@@ -15,7 +15,11 @@ const UPGRADE_STEPS: Readonly<Record<string, readonly (readonly [string, string]
   "docs/reference/margin-examples.md": [
     ["perpetuals:\n  contracts:", "perpetuals:\n  margin: portfolio\n  contracts:"],
     ["s/^perpetuals:/&\\n  margin: segregated", "s/margin: portfolio/margin: segregated"],
+    ["perp stop ETH-PERP 2700 ", "perp stop ETH-PERP 2700 --size 0.1 "],
   ],
+  "docs/build/perpetuals.md": [["perp stop BTC-PERP 55000 ", "perp stop BTC-PERP 55000 --size 0.2 "]],
+  "docs/venue/day-by-day.md": [["account roles net --top-up ", "account roles net --top-up --capital "]],
+  "docs/venue/launch.md": [["account roles op1/net --top-up ", "account roles op1/net --top-up --capital "]],
 };
 
 /** The pages at `paths`, after their upgrade steps. Without paths, those that run anything else than today's page does,
