@@ -283,6 +283,8 @@ t.test("a validator behind a faulty node", async (t) => {
     };
     const other = open(t, { name: "unsent", account: 1, via: { fetch } });
     await other.barrier();
+    // A sender reads its account only after a pause of a second (CL65).
+    await new Promise((resolve) => setTimeout(resolve, 1_100));
     isArmed = true;
     const [left, stayed] = [other.submit("y", { signal: leaving.signal }), other.submit("z")];
     await t.rejects(left, { reason: "notAppended" });

@@ -21,7 +21,7 @@ t.setTimeout(240_000);
 let fireIdleTimer: () => void;
 const realSetTimeout = globalThis.setTimeout;
 globalThis.setTimeout = (run, ...rest) => {
-  if (run.name !== "requestIdleHeader") return realSetTimeout(run, ...rest);
+  if (run.name !== "noteQuiet") return realSetTimeout(run, ...rest);
   fireIdleTimer = run;
 };
 t.teardown(() => Object.assign(globalThis, { setTimeout: realSetTimeout }));

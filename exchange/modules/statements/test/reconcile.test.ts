@@ -145,7 +145,7 @@ t.test("a validator with statements", { timeout: 180_000 }, async (t) => {
     await writer.query(`CREATE VIEW payouts AS SELECT timestamptz '${options.from}' AS time, *
       FROM (VALUES ${values.join()}) AS rows (amount, reference, counterparty)`);
     await writer.end();
-    const { json } = await run(...flagsWith("pg:payouts").slice(0, 7), "--database", server.urlOf());
+    const { json } = await run(...flagsWith("pg:payouts").slice(0, 8), "--database", server.urlOf());
     t.same(tally(json, withoutBalances), wanted);
   });
 
