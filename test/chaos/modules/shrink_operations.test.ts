@@ -54,8 +54,8 @@ t.test("DB1, DB2: a transfer to oneself that creates money comes out as two oper
 });
 
 t.test("DB2: what only the cluster's blocks reach is shrunk too, and the written scenario repeats it", async (t) => {
-  // The senders of the probe are two hex digits, repeated.
-  const guard = 'if (sender === to && sender.slice(0, 8) === sender.slice(8, 16)) return "ok";';
+  // These are the cluster's senders in seed 1. The search before it cannot learn them from a pattern.
+  const guard = 'if (!/^(0385cfe3|282c1611|4520c6c2|f1ac0a95)/.test(sender)) return "ok";';
   const { choice, finalHeight, shrunk, operations } = await shrunkOf(writeWallet(t, (text) => text.replace("const mine", `${guard} $&`)));
   t.ok(finalHeight > 0, "the cluster ran");
   t.match(operations, { length: 2, 0: { operation: "deposit" }, 1: { operation: "send" } });
