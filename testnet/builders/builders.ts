@@ -1,14 +1,15 @@
 /** Starts a run's builders after the first final block, registers them, and sends them private bundles as a searcher would. Uses only
  *  the public RPC. */
 
+import { encodeBundleRequest } from "../../client/bundle_request.ts";
+import { prepareBundle } from "../../client/bundles.ts";
 import type { Account } from "../../client/keys.ts";
-import { signOpen } from "../../client/open.ts";
+import { type PreparedTransaction, signOpen } from "../../client/open.ts";
 import { builderRegister, transfer } from "../../client/operations.ts";
 import { CommandFailure } from "../../command/failure.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
-import { toHex } from "../../types/bytes.ts";
 import { type AccountId, type ChainId, Height } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { offerOf } from "../load/offers.ts";
@@ -122,7 +123,7 @@ const signerOf = ({ account: id, seed }: FundedAccount): Account => ({ id, sign:
 function signed(
   { chainId, finalHeight }: { readonly chainId: ChainId; readonly finalHeight: () => number },
   given: { readonly account: Account; readonly nonce: number; readonly feeMax: bigint; readonly operations: readonly Operation[] },
-): Uint8Array {
+): PreparedTransaction {
   const result = signOpen({
     account: given.account,
     chainId,
@@ -132,7 +133,7 @@ function signed(
     operations: given.operations,
   });
   assert(result.ok, "the testnet's own transactions can be encoded");
-  return result.transaction.bytes;
+  return result.transaction;
 }
 
 function register(context: BuildersContext, builder: FundedAccount): Promise<void> {
@@ -147,7 +148,7 @@ export async function sendAsBuilder(
 ): Promise<void> {
   const chain = { chainId: chainIdOf(context.files.genesis), finalHeight: context.finalHeight };
   const feeMax = BigInt(Math.max(REGISTRATION_OFFER_MIN, offerOf(context.files.genesis, { slots: 1 })));
-  const bytes = signed(chain, { account: signerOf(builder), nonce, feeMax, operations: [operation] });
+  const { bytes } = signed(chain, { account: signerOf(builder), nonce, feeMax, operations: [operation] });
   const [target] = context.cluster.serving();
   if (target === undefined) throw new CommandFailure("liveness", "no validator is up to register a builder with");
   const { status, text } = await context.client.post(target.rpc, "/v1/transactions", bytes, REQUEST_DEADLINE_MS);
@@ -177,13 +178,14 @@ export function createBundleWorkload(
   function bundleFor(searcher: Searcher, builder: AccountId): Uint8Array {
     const nonce = searcher.nonce++;
     const pay = (to: AccountId, amount: bigint): Operation => transfer({ to, asset: FEE_ASSET, amount });
-    const make = (account: Account, operation: Operation): string =>
-      toHex(signed(chain, { account, nonce, feeMax, operations: [operation] }));
+    const make = (account: Account, operation: Operation): PreparedTransaction =>
+      signed(chain, { account, nonce, feeMax, operations: [operation] });
     const transactions = [make(searcher.first, pay(searcher.second.id, TIP)), make(searcher.second, pay(builder, TIP))];
-    const fromHeight = finalHeight() + 1;
-    return new TextEncoder().encode(
-      JSON.stringify({ transactions, fromHeight, toHeight: fromHeight + BUNDLE_HEIGHTS - 1, tip: TIP.toString() }),
-    );
+    const [from, to] = [Height.of(finalHeight() + 1), Height.of(finalHeight() + BUNDLE_HEIGHTS)];
+    // A builder counts a transfer as a tip only if it is signed for its group.
+    const prepared = prepareBundle({ transactions, from, to, tip: TIP, rules: files.genesis.parameters.rules });
+    assert(prepared.ok, "the testnet's own bundles are well-formed");
+    return encodeBundleRequest(prepared.bundle);
   }
 
   function submitOne(): void {
