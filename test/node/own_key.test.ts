@@ -119,6 +119,11 @@ t.test("R16: a second process with a validator's key ends with the reason, has s
 });
 
 t.test("R17: the data directory was emptied, the validator signs nothing, says the way back, and takes it", async (t) => {
+  // Only a signature above its final view stops a validator, and it may catch up past all of its own before a peer reports one. So the
+  // chain's last certificate must have its signature: the last blocks are made without v2, and the chain stands until v3 has stopped.
+  await cluster.kill(2);
+  const before = await statusAt(rpcOf(0));
+  await statusWhere(rpcOf(0), "blocks are final without v2", ({ finalHeight }) => finalHeight > before.finalHeight + 2);
   await cluster.kill(3);
   await rm(file("v3", "data"), { recursive: true });
   const config = file("v3", "config.json");
@@ -126,6 +131,7 @@ t.test("R17: the data directory was emptied, the validator signs nothing, says t
     const { log } = await runRecorded(config, "wiped_records", async (rpc) => {
       const { whyNotFinal } = await statusWhere(rpc, "it has stopped signing", ({ hasStoppedSigning }) => hasStoppedSigning);
       t.match(whyNotFinal, /data directory was emptied.*signs nothing.*start it once with --resume-signing/, start);
+      if (cluster.rpcOf(2) === undefined) await cluster.restart(2);
       const { finalHeight } = await statusAt(rpcOf(0));
       await statusWhere(rpc, "it follows", (status) => status.finalHeight > finalHeight);
     });
