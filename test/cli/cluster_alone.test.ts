@@ -71,9 +71,9 @@ t.test("an application gets the modules that it needs, and replaces one of its n
   const fileOf = (name: string, needs: string): string =>
     write(
       `${name}.mjs`,
-      `import { defineApplication } from ${urlOf("scripts/entries/engine.ts")};
+      `import { defineModule } from ${urlOf("types/modules/declaration.ts")};
       import { oracles } from ${urlOf("exchange/modules/oracles/api.ts")};
-      export default defineApplication({ name: "${name}", needs: [${needs}], operations: { ping: {} }, execute: { ping() {} } });`,
+      export const states = [{ api: defineModule({ id: 200, name: "${name}", version: 1, needs: [${needs}] }), create: () => ({}) }];`,
     );
   const namesOf = (entries: readonly { api: { name: string; id: number } }[]) => entries.map(({ api }) => `${api.name} ${api.id}`);
   for (const [file, names] of [[fileOf("prices", "oracles"), []] as const, [fileOf("margin", ""), undefined] as const])
