@@ -247,7 +247,7 @@ t.test("UP18: no command takes a migration that the chain's revision would not c
     const of = (count, more) => defineApplication({ name: "sum", tables: { sum: { key: {}, value: { count } } }, operations: {}, execute: {}, ...more });
     export const application = of(t.u32, { version: 2, previous: of(t.u8), replaces: { sum: "migrated" }, activate() {} });`;
   writeFileSync(at("sum.mjs"), source);
-  const known = plannableOf(await withApplication([], at("sum.mjs")));
+  const known = await plannableOf(await withApplication([], at("sum.mjs")));
   const revisionAt = (version: number) => ({ id: 25, name: "revision", version });
   const check = (modules, ...more) => requireSafeReplacements([{ name: "sum", version: 2 }, ...more], known, { modules, lastPlan: null });
   for (const modules of [[], [revisionAt(4)]]) t.throws(() => check(modules), /raise it first/);
