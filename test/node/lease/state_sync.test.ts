@@ -2,7 +2,7 @@
 
 import { rmSync } from "node:fs";
 import t from "tap";
-import { SignedNetwork, TEST_MS } from "./signed_network.ts";
+import { editJson, SignedNetwork, TEST_MS } from "./signed_network.ts";
 
 t.setTimeout(TEST_MS);
 
@@ -11,6 +11,8 @@ t.test("RS10, E30: an emptied node loads a snapshot and signs, with no step of t
   const start = (node: string) =>
     net.run(node, "test/support/short_chain_validator.ts", [net.configOf(node), net.path(node, "passphrase")]);
   await net.init(2);
+  // An archive, which v0 would be, fetches blocks however far behind it is.
+  editJson(net.configOf("v0"), { history: 10 });
   await Promise.all([net.startSigner("--accept-missing-counter"), start("v0"), start("v1")]);
   await net.statusWhen("v1", "there are snapshots", ({ finalHeight }) => finalHeight > 56);
   await net.stop("v0");
