@@ -127,7 +127,17 @@ function placesAbove(folder: string): readonly string[] {
 }
 
 const foldersOf = (name: string, places: readonly string[]): readonly string[] =>
-  places.map((place) => resolve(place, name)).filter((folder) => existsSync(join(folder, "package.json")));
+  places.map((place) => resolve(place, name)).filter(hasManifest);
+
+function hasManifest(folder: string): boolean {
+  try {
+    return existsSync(join(folder, "package.json"));
+  } catch (error) {
+    // Deno throws for a path outside --allow-read, such as the folders above the project. No package could be loaded from there.
+    if (error instanceof Error && error.name === "NotCapable") return false;
+    throw error;
+  }
+}
 
 const manifestOf = (folder: string): unknown => JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
 

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import process from "node:process";
 import { systemCodeOf } from "../../command/failure.ts";
+import { OWN_RUNTIME } from "../../command/paths.ts";
 import { NETWORK_LIMITS } from "../../p2p/limits.ts";
 import { RESERVED_FILES, RPC_LIMITS } from "../limits.ts";
 
@@ -55,7 +56,7 @@ let known: { readonly limit: number | undefined } | undefined;
 /** The soft limit, which Node and Deno raise to the hard one when they start. Undefined: there is none, or the system does not tell it.
  *  It is read once, because reading it takes a file. */
 export function openFilesLimit(): number | undefined {
-  known ??= { limit: limitOfProc() ?? limitOfReport() };
+  known ??= { limit: limitOfProc() ?? limitOfLibc() ?? limitOfReport() };
   return known.limit;
 }
 
@@ -64,7 +65,27 @@ function limitOfProc(): number | undefined {
     const digits = /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1];
     return digits === undefined ? undefined : Number(digits);
   } catch {
-    // Only Linux has this file.
+    // Only Linux has this file, and Deno lets a program read it only with all permissions.
+    return undefined;
+  }
+}
+
+interface ForeignFunctions {
+  dlopen(library: string, symbols: object): { readonly symbols: { getrlimit(resource: number, limits: BigUint64Array): number } };
+}
+
+const LINUX_RLIMIT_NOFILE = 7;
+
+/** For Deno on Linux. It takes the unlimited `--allow-ffi`, which a node has anyway (Z5). */
+function limitOfLibc(): number | undefined {
+  if (OWN_RUNTIME !== "deno" || process.platform !== "linux") return undefined;
+  const { Deno } = globalThis as unknown as { readonly Deno: ForeignFunctions };
+  const softAndHard = new BigUint64Array(2);
+  try {
+    const { getrlimit } = Deno.dlopen("libc.so.6", { getrlimit: { parameters: ["i32", "buffer"], result: "i32" } }).symbols;
+    return getrlimit(LINUX_RLIMIT_NOFILE, softAndHard) === 0 ? Number(softAndHard[0]) : undefined;
+  } catch {
+    // The permission is missing, or no file is free for the library.
     return undefined;
   }
 }
