@@ -18,6 +18,7 @@ export interface Project {
   readonly env: NodeJS.ProcessEnv;
   /** Resolves to the standard output. A failure has all that the program printed. */
   run(program: string, args: readonly string[], cwd?: string): Promise<string>;
+  npm(args: readonly string[], cwd: string): Promise<string>;
   /** Packs the built package in `source`, and installs it with `more` arguments. Resolves to the packed file. */
   install(source: string, more: readonly string[]): Promise<string>;
 }
@@ -51,7 +52,7 @@ export function createProject(folder: string): Project {
     return join(folder, packed);
   }
 
-  return { folder, env, run, install };
+  return { folder, env, run, npm: runNpm, install };
 }
 
 /** Leaves out the settings that npm passes to its scripts, which would affect the npm that is started here, and optional peers. */

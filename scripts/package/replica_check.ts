@@ -7,7 +7,6 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { findRuntime } from "../../command/runtimes.ts";
-import { ENGINE_PACKAGE } from "../../sqlite/build.ts";
 import { assert } from "../../types/assert.ts";
 import { choosePortRange } from "../docs/sandbox.ts";
 import { DEADLINE_MS, type Project } from "./project.ts";
@@ -57,13 +56,13 @@ const TEMPLATES: readonly Template[] = [
 ];
 
 export async function checkReplicas(project: Project, tools: Tools): Promise<void> {
-  // The registry's package.json names the engine. One folder up, both projects share the installed package.
-  await project.run(tools.node, [tools.command, "install", ENGINE_PACKAGE]);
   for (const template of TEMPLATES) await checkTemplate(project, tools, template);
 }
 
 async function checkTemplate(project: Project, { node, command }: Tools, { folder, flag, order, use }: Template): Promise<void> {
   await project.run(node, [command, "init", folder, flag]);
+  // The project links the installed package, so npm runs that package's `prepare` script.
+  await project.npm(["install", "--no-audit", "--no-fund", "--prefer-offline"], join(project.folder, folder));
   const deno = findRuntime("deno");
   assert(deno !== undefined, "npm brings Deno along");
   const ports = { API_PORT: `${await choosePortRange()}`, NODE_PORT: `${await choosePortRange()}` };
