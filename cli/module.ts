@@ -63,10 +63,8 @@ export async function fetchModules(options: NodeChoice & { readonly chain?: stri
   const answer = await call(modulesRoute, {});
   if (isNotFound(answer) || lacksRoute(answer))
     throw usageFailure(`${nameOf(options.node)} knows no modules: it runs a chain whose application is no ledger`);
-  if (!answer.ok && answer.failure.type !== "refused") {
-    const advice = "is a node running there, and is --node or SEALSTONE_NODE right?";
-    throw new CommandFailure("environment", `${describeFailure(answer.failure, options.node)}; ${advice}`);
-  }
+  if (!answer.ok && answer.failure.type !== "refused")
+    throw new CommandFailure("environment", describeFailure(answer.failure, options.node));
   const list = answered(answer, options);
   if (options.chain !== undefined && options.chain.toLowerCase() !== list.chainId)
     throw usageFailure(`${nameOf(options.node)} runs chain ${list.chainId}, not ${options.chain}`);
