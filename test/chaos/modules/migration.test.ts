@@ -76,7 +76,8 @@ for (const moduleName of [undefined, "fees"]) {
   });
 }
 
-const GUARDED = 'if (code !== 987654321) return "refused";';
+/** Only the workload's code passes. The search would solve a plain comparison with that code (DM15). */
+const GUARDED = 'if (Math.imul(code, 69069) !== -669265219) return "refused";';
 const WORKLOAD = `export const chaos = defineChaos(application, {
   workload: ({ accounts }) => [{ sender: accounts[0], operation: "add", input: { code: 987654321 } }],
 });`;
