@@ -2,9 +2,9 @@
  *  (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002) removes actions, then validators, then time, as
  *  long as the same invariant is still violated. The result is an ordinary scenario. */
 
-import type { Invariant } from "../chaos/checks/checker.ts";
+import type { Violation } from "../chaos/checks/checker.ts";
 import type { SimulatedModule } from "../chaos/module_sim.ts";
-import { speedMistakes } from "../chaos/scenario/check.ts";
+import { scenarioMistakes } from "../chaos/scenario/check.ts";
 import { clusterMistakes, clustersOf, mapClusters } from "../chaos/scenario/clusters.ts";
 import { withStandardFinality } from "../chaos/scenario/finality.ts";
 import type { ClusterPlan, Fault, Scenario } from "../chaos/scenario/manifest.ts";
@@ -24,7 +24,7 @@ export interface Shrunk {
 }
 
 export interface ShrinkOptions extends Pick<RunOptions, "awaitsSuspended"> {
-  readonly invariant: Invariant;
+  readonly invariant: Violation["invariant"];
   readonly modules: readonly SimulatedModule[];
   readonly signatures: SignatureTier;
   /** Called before each run. */
@@ -40,7 +40,7 @@ type Action = { readonly cluster: number } & (
 );
 
 export function shrink(given: Scenario, options: ShrinkOptions): Shrunk {
-  const search = createSearch(options);
+  const search = createSearch(given, options);
   // Another failure needs neither the baseline nor the time to measure.
   const { expectSpeed, ...unmeasured } = given;
   const scenario = expectSpeed === undefined || options.invariant === "speed" ? given : search.keepIfFailing(given, unmeasured);
@@ -73,12 +73,18 @@ interface Search {
   shorten(scenario: Scenario): Scenario;
 }
 
-function createSearch(options: ShrinkOptions): Search {
+/** Counts what the reader of a scenario file would refuse. */
+const countMistakes = (scenario: Scenario): number =>
+  clustersOf(scenario).flatMap(scenarioMistakes).length + clusterMistakes(scenario).length;
+
+function createSearch(given: Scenario, options: ShrinkOptions): Search {
+  // No reader has checked a drawn seed.
+  const mistakesMax = countMistakes(given);
   const run = options.run ?? ((scenario) => runScenario(scenario, options));
   let runs = 0;
 
   function isFailing(scenario: Scenario): boolean {
-    if (options.isTimeOver()) return false;
+    if (options.isTimeOver() || countMistakes(scenario) > mistakesMax) return false;
     runs++;
     try {
       return run(scenario).violation?.invariant === options.invariant;
@@ -115,9 +121,8 @@ function createSearch(options: ShrinkOptions): Search {
         faults: plan.faults.filter((fault) => beginsBefore(fault, faultsMs)),
       }));
       const changes = clustersOf(candidate).flatMap(({ members }) => members?.changes ?? []);
-      const isAllAsked = changes.every(({ atMs }) => atMs < faultsMs) && clusterMistakes(candidate).length === 0;
-      const canMeasure = speedMistakes(candidate).length === 0;
-      if (faultsMs < smallest.phases.faultsMs && isAllAsked && canMeasure) smallest = keepIfFailing(smallest, candidate);
+      const isAllAsked = changes.every(({ atMs }) => atMs < faultsMs);
+      if (faultsMs < smallest.phases.faultsMs && isAllAsked) smallest = keepIfFailing(smallest, candidate);
     }
     return smallest;
   }

@@ -50,7 +50,8 @@ export const INVARIANTS = [
 export type Invariant = (typeof INVARIANTS)[number];
 
 export interface Violation {
-  readonly invariant: Invariant;
+  /** No checker reports `expectedBreak`: the verdict does, if none has seen a conflict. */
+  readonly invariant: Invariant | "expectedBreak";
   /** Decides the exit code: crash 127, liveness 128, safety 129. */
   readonly kind: "safety" | "liveness" | "crash";
   readonly atUs: number;

@@ -4,7 +4,7 @@ import type { Scenario } from "../scenario/manifest.ts";
 import { type Check, checkOf, withViolations } from "../verdict/verdict.ts";
 import type { AttributionChecker } from "./attribution.ts";
 import { type Checker, INVARIANTS, type Invariant, type Violation } from "./checker.ts";
-import { decisiveOf, NEVER_EVEN_IN_A_BREAK } from "./expectation.ts";
+import { decisiveOf, isNeverExpected, NEVER_EVEN_IN_A_BREAK } from "./expectation.ts";
 import { SCOPES, type SubjectCounter } from "./subjects.ts";
 
 export interface CheckedRun {
@@ -22,7 +22,7 @@ export function checksOf(run: CheckedRun): readonly Check[] {
   const { scenario, violations } = run;
   const checks = (scenario.expect === "break" ? NEVER_EVEN_IN_A_BREAK : INVARIANTS).flatMap((invariant) => checkFor(invariant, run) ?? []);
   if (scenario.expect !== "break") return withViolations(checks, violations);
-  const unexpected = violations.filter(({ invariant }) => NEVER_EVEN_IN_A_BREAK.includes(invariant));
+  const unexpected = violations.filter(isNeverExpected);
   const conflicts = violations.filter(({ isConflict }) => isConflict === true);
   const violation = decisiveOf(conflicts, { expect: "break", atUs: 0 });
   const broken = checkOf({ name: "expectedBreak", count: conflicts.length, unit: "conflicts", violation });

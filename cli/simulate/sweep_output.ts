@@ -3,6 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import process from "node:process";
+import { isUnmetExpectation } from "../../chaos/checks/expectation.ts";
 import { keepRun } from "../../chaos/kept/kept_runs.ts";
 import { moduleArguments, quoted } from "../../chaos/modules/choice_options.ts";
 import { createTally, describeTally } from "../../chaos/modules/tally.ts";
@@ -103,6 +104,8 @@ export class SweepOutput {
     if (run.violatingEventText !== undefined) this.#say(`  first violating event: ${run.violatingEventText}`);
     if (failed.file === undefined) this.#say(`  ${describeScenario(failed.scenario)}`);
     this.#keep(failed, { isFailed: true, verdict: verdictOf(run) });
+    if (isUnmetExpectation(violation))
+      return plan.shrink ? this.#say("  nothing to shrink: what the scenario expects did not happen") : undefined;
     if (!plan.shrink && plan.hasConsensus) this.#say(`  shrink: ${replayCommand(plan, failed, " --shrink")}`);
     if (!plan.shrink) return;
     const { scenario, lines } = shrinkFailure(failure, runOptionsOf(plan));

@@ -58,12 +58,12 @@ phases: { faultsMs: 500 }
 expect: break
 `,
   );
-  const { exitCode, stdout, stderr } = await simulate("--scenario", file, "--scenario", passing, "--seeds", "4..6", "--json");
+  const { exitCode, stdout, stderr } = await simulate("--scenario", file, "--scenario", passing, "--seeds", "4..6", "--json", "--shrink");
   const runsOf = (text: string) => text.split("\n").flatMap((line) => (line.startsWith('{"type":"run"') ? JSON.parse(line) : []));
   const runs = runsOf(stdout);
-  t.equal(exitCode, 129);
+  t.equal(exitCode, 128);
   t.equal(stderr.split("\n")[0], `${file}: 4 validators (2 Byzantine), 0 faults in 500ms, seeds 4 to 6`);
-  t.match(stderr, /seed 4 failed: safety, invariant agreement/);
+  t.match(stderr, /seed 4 failed: liveness, invariant expectedBreak.*nothing to shrink/s);
   t.match(stderr, /^3 passed, 1 failed;/m);
   t.strictSame(
     runs.map(({ name }) => name),
@@ -72,7 +72,7 @@ expect: break
   t.equal(new Set(runs.map(({ traceHash }) => traceHash)).size, 4, "each seed is another run");
   const [, words = ""] = /replay: npm run simulate -- ([^#\n]*)/.exec(stderr) ?? [];
   const replay = await simulate(...words.trim().split(" "), "--json");
-  t.equal(replay.exitCode, 129);
+  t.equal(replay.exitCode, 128);
   t.equal(runsOf(replay.stdout)[0].traceHash, runs[0].traceHash);
 });
 

@@ -47,7 +47,7 @@ t.test("SIM5: runScenario: expectations, met by the corpus and not by each other
   t.equal(verdict("calm").verdict, "pass");
   t.equal(verdict("must_stall_halves").verdict, "pass");
   t.equal(verdict("must_break_split_brain").verdict, "pass");
-  t.match(verdict("calm", { expect: "break" }), { verdict: "violation", violation: { invariant: "agreement", kind: "safety" } });
+  t.match(verdict("calm", { expect: "break" }), { verdict: "violation", violation: { invariant: "expectedBreak", kind: "liveness" } });
   t.match(verdict("calm", { expect: "stall" }), { verdict: "violation", violation: { invariant: "expectedStall" } });
 });
 

@@ -3,6 +3,7 @@
 
 import t from "tap";
 import { scenario } from "../../chaos/scenario/build.ts";
+import { scenarioMistakes } from "../../chaos/scenario/check.ts";
 import type { Fault, Scenario } from "../../chaos/scenario/manifest.ts";
 import { realise } from "../../simulator/realise.ts";
 import { countActions, shrink } from "../../simulator/shrink.ts";
@@ -38,6 +39,14 @@ t.test("shrink: one crash and one partition of twenty are to blame, those two ar
   t.same(shrunk.scenario.faults.map(({ action }) => action.type).sort(), ["crash", "partition"]);
   t.same(shrunk.scenario.byzantine, []);
   t.ok(shrunk.isMinimal);
+});
+
+t.test("shrink: a candidate that no scenario file may hold is no smaller failure", async (t) => {
+  const liars = scenario("two", { validators: 4 }).byzantineValidator(2, "doubleVote").build();
+  const byzantine = [2, 3].map((validator) => ({ ...liars.byzantine[0], validator }));
+  const given = { ...liars, byzantine, phases: { ...liars.phases, faultsMs: 100 }, expect: "break" };
+  const shrunk = shrink(given, { modules, invariant: "agreement", signatures: "fast", isTimeOver: never, run: failing() });
+  t.same(scenarioMistakes(shrunk.scenario), []);
 });
 
 t.test("shrink: a act of a Byzantine validator in one view is to blame, only that view is left", async (t) => {

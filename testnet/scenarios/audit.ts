@@ -2,7 +2,7 @@
 
 import type { Offence } from "../../chaos/checks/attribution.ts";
 import type { CheckedCluster, Invariant, Violation } from "../../chaos/checks/checker.ts";
-import { decisiveOf, NEVER_EVEN_IN_A_BREAK } from "../../chaos/checks/expectation.ts";
+import { decisiveOf, isNeverExpected } from "../../chaos/checks/expectation.ts";
 import type { SimulatedModule } from "../../chaos/module_sim.ts";
 import type { Tally } from "../../chaos/modules/tally.ts";
 import { Hang, Stall, WATCHDOG } from "../../chaos/modules/watchdog.ts";
@@ -110,7 +110,7 @@ export async function createAudit(options: AuditOptions): Promise<Audit> {
     for (const directory of [...directories, ...(toldDirectory === undefined ? [] : [toldDirectory])]) markViolation(directory, where);
   };
   const checker = await checkerOf(options, (violation) => {
-    if (scenario.expect === "break" && !NEVER_EVEN_IN_A_BREAK.includes(violation.invariant)) return;
+    if (scenario.expect === "break" && !isNeverExpected(violation)) return;
     mark("read");
     if (checker.eventOf(violation) !== undefined) options.onFinding?.(findingOf(violation, checker, genesis));
   });

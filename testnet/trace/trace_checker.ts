@@ -110,7 +110,7 @@ export function createTraceChecker(options: {
       current = undefined;
       for (const checker of checkers) {
         const violation = checker.finish?.(atUs - genesisTimeMs * 1_000);
-        if (violation !== undefined && !unjudged.includes(violation.invariant)) report(checker, violation);
+        if (violation !== undefined && !unjudged.some((each) => each === violation.invariant)) report(checker, violation);
       }
     },
     checks: (cutShort) => checksOf({ scenario, checkers, counter, violations, cutShort, polled: POLLED }),
