@@ -25,6 +25,7 @@ import type { ApplicationName, NetworkFiles } from "../network/network_files.ts"
 import { type RegionsChoice, topologyOf } from "../options/regions.ts";
 import type { SignaturesChoice } from "../options/signatures_option.ts";
 import { type Cluster, type ClusterOptions, createCluster, type ServingBuilder, type ServingValidator } from "../processes/cluster.ts";
+import type { ProcessExit } from "../processes/processes.ts";
 import { runningMs } from "../processes/running_time.ts";
 import { createConnections } from "../proxy/connections.ts";
 import { type ResolvedCommand, resolveCommand } from "../signers/commands.ts";
@@ -93,6 +94,8 @@ export interface LiveTestnet {
   /** Whether clients should use this validator (TN16). */
   isHealthy(validator: number): boolean;
   readonly inForce: readonly FaultInForce[];
+  /** By node: how its last process that ended by itself did so. */
+  readonly ends: ReadonlyMap<number, ProcessExit>;
   readonly serving: readonly ServingValidator[];
   readonly servingBuilders: readonly ServingBuilder[];
   /** The active link faults. */
@@ -297,6 +300,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       return networkFiles;
     },
     isHealthy,
+    ends,
     get serving() {
       return cluster.serving();
     },

@@ -13,14 +13,17 @@ interface Parts {
   readonly signal: AbortSignal;
 }
 
+export const fileRolesOf = ({ byzantine }: Pick<Scenario, "byzantine">, node: number): Scenario["byzantine"] =>
+  byzantine.filter(({ validator, strategy }) => validator === node && isStrategyFile(strategy));
+
 /** Returns a message for each validator that runs a strategy's file, is up, and does not respond once within the limit. */
-export async function findHungStrategies({ byzantine }: Pick<Scenario, "byzantine">, { look, signal }: Parts): Promise<readonly string[]> {
-  let silent = byzantine.filter(({ strategy }) => isStrategyFile(strategy));
+export async function findHungStrategies(roles: Scenario["byzantine"], { look, signal }: Parts): Promise<readonly string[]> {
+  let silent = roles.filter(({ strategy }) => isStrategyFile(strategy));
   const untilMs = performance.now() + SILENT_MS_MAX;
   while (silent.length > 0 && performance.now() < untilMs) {
     const { validators } = await look();
     silent = silent.filter(({ validator }) => validators[validator]?.state === "byzantine" && validators[validator].finalHeight === null);
-    await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
+    if (silent.length > 0) await sleepUntil(performance.now() + LOOK_INTERVAL_MS, signal);
   }
   return silent.map(
     ({ validator, strategy }) =>

@@ -5,6 +5,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import type { ByzantineRole } from "../../chaos/scenario/manifest.ts";
 import { NO_EFFECT } from "../../chaos/verdict/effects.ts";
 import type { FaultEffects } from "../../chaos/verdict/verdict.ts";
 import { messageOf } from "../../command/failure.ts";
@@ -18,16 +19,19 @@ import { ProcessEnded } from "../processes/processes.ts";
 import { awaitsFault, type CountedPlan, type CountedTestnet, countEffects, countSeen, type Seen } from "./counts.ts";
 import type { CustomFaultRunner } from "./custom_faults.ts";
 import type { Miss } from "./fault_schedule.ts";
+import { fileRolesOf } from "./hung_strategies.ts";
 import type { PlannedFault, ProcessPlan } from "./plan.ts";
 
 export interface Injector {
-  /** Sends the fault's first command before it returns. Neither this nor `lift` rejects. */
+  /** Sends the fault's first command before it returns, unless `findHung` must look at its validator first. Neither this nor `lift` rejects. */
   inject(fault: PlannedFault): Promise<void>;
   lift(fault: PlannedFault): Promise<void>;
   /** CF4: whether this fault, which has begun, should last until its first effect. */
   awaitsEffect(fault: PlannedFault): Promise<boolean>;
   /** Why commands were refused or failed. */
   readonly failures: readonly string[];
+  /** CF41, EF5: the user's own faults that failed, and the user's strategies that hung before a fault took their process. */
+  readonly mistakes: readonly string[];
   /** The effects of the scenario's faults and strategies so far. */
   count(missed: ReadonlyMap<number, Miss>): Promise<readonly FaultEffects[]>;
 }
@@ -41,9 +45,16 @@ const PROBE_MS_MAX = 5_000;
 const REPEAT_MS = 200;
 const LATER_PROBES = { countMax: 10, msMax: 1_000 } as const;
 
-export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, custom?: CustomFaultRunner): Injector {
+/** What the injector needs for the code of users. */
+interface OwnCode {
+  readonly custom?: CustomFaultRunner;
+  readonly findHung?: (roles: readonly ByzantineRole[]) => Promise<readonly string[]>;
+}
+
+export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, { custom, findHung }: OwnCode = {}): Injector {
   const seen = new Map<number, Seen>();
   const failures: string[] = [];
+  const mistakes: string[] = [];
 
   async function perform(command: PlannedCommand, own: Seen): Promise<void> {
     if (command.type === "kernel") return plan.chaos.hosts?.perform(command);
@@ -54,6 +65,9 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, cus
       changesStore ? digestOfJournal(storeOf(testnet.files.directory, { node: command.validator, validators })) : "";
     const faultsBefore = testnet.inForce;
     try {
+      // A new process would hide that the strategy of this one has hung.
+      const roles = command.type === "process" && mistakes.length === 0 ? fileRolesOf(plan.scenario, command.validator) : [];
+      if (findHung !== undefined && roles.length > 0) mistakes.push(...(await findHung(roles)));
       const before = digest();
       await testnet.perform(command);
       if (digest() !== before) own.storeChanges++;
@@ -61,7 +75,7 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, cus
     } catch (error) {
       // A validator cannot start on a disk that fails, and the end of that fault starts it (CF23).
       if (error instanceof ProcessEnded && isCausedByDiskError(error.exit, faultsBefore)) return;
-      noteFailure(own, error);
+      failures.push(noteFailure(own, error));
     }
   }
 
@@ -69,12 +83,12 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, cus
     const onEffects = (count: number): void => {
       own.counted += count;
     };
-    await custom?.perform(command, onEffects).catch((error: unknown) => noteFailure(own, error));
+    await custom?.perform(command, onEffects).catch((error: unknown) => mistakes.push(noteFailure(own, error)));
   }
 
-  function noteFailure(own: Seen, error: unknown): void {
+  function noteFailure(own: Seen, error: unknown): string {
     own.failure ??= messageOf(error);
-    failures.push(messageOf(error));
+    return messageOf(error);
   }
 
   /** CF4: a fault that is over at once waits for something to act on, such as a connection that is being opened again. */
@@ -127,6 +141,7 @@ export function createInjector(testnet: InjectedTestnet, plan: InjectedPlan, cus
     },
     awaitsEffect: ({ index }) => awaitsFault(testnet, plan, seen.get(index) as Seen),
     failures,
+    mistakes,
     count: (missed) => countEffects(testnet, plan, { seen, missed }),
   };
 }

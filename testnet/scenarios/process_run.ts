@@ -10,7 +10,7 @@ import { createRecovery } from "../../chaos/report/summary/recovery.ts";
 import type { Speed } from "../../chaos/speed/meter.ts";
 import type { Check, FaultEffects } from "../../chaos/verdict/verdict.ts";
 import { formatDuration } from "../../command/duration.ts";
-import { CommandFailure } from "../../command/failure.ts";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../../command/failure.ts";
 import type { Output } from "../../command/output.ts";
 import type { RuntimeChoice } from "../../command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
@@ -22,6 +22,7 @@ import { type KeeperOptions, keepTestnet } from "../control/keeper.ts";
 import type { LiveTestnet } from "../control/live_testnet.ts";
 import type { LiveStatus } from "../control/status.ts";
 import type { TestnetModule } from "../modules/module_testnet.ts";
+import { describeExit } from "../processes/processes.ts";
 import { nowUs } from "../trace/now.ts";
 import { type Across, prepareAcross, resultOfFailure } from "./across.ts";
 import { type Announcer, createAnnouncer } from "./announcer.ts";
@@ -33,7 +34,7 @@ import { checkUntested } from "./clients.ts";
 import { awaitsStrategy } from "./counts.ts";
 import { type CustomFaultRunner, createCustomFaultRunner } from "./custom_faults.ts";
 import { createFaultSchedule, type FaultSchedule, type ScheduleParts } from "./fault_schedule.ts";
-import { findHungStrategies } from "./hung_strategies.ts";
+import { fileRolesOf, findHungStrategies } from "./hung_strategies.ts";
 import { createInjector } from "./injector.ts";
 import type { ProcessPlan } from "./plan.ts";
 import type { Stage } from "./process_scenarios/scenario.ts";
@@ -133,7 +134,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const chaosRun = createChaosRun(testnet, { plan, custom, tell: options.tell, ...attached, ...shared, across: prepared });
     schedule = chaosRun.schedule;
     history = attachHistory(testnet, plan);
-    const { checkedUntilUs, unjudged, ...result } = await untilAborted(chaosRun.run(), ended);
+    const { checkedUntilUs, unjudged, mistakes, ...result } = await untilAborted(chaosRun.run(), ended);
     sayBuilderFailures(testnet.files, output.say);
     output.live("checking the invariants");
     const { findings, checks, ...judged } = audit.conclude(checkedUntilUs, unjudged);
@@ -144,8 +145,9 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
     const allChecks = [...checks, ...served, ...probed, ...result.checks, ...checkUntested(clients), ...(recorded?.checks ?? [])];
     // CF41: a fault that lasts forever ends only now.
-    const unended = (await untilAborted(custom.close(), ended)).map(crashOf);
-    const allFindings = gravestFirst([...findings, ...result.findings, ...misread, ...unended]);
+    const unended = await untilAborted(custom.close(), ended);
+    const allFindings = gravestFirst([...findings, ...result.findings, ...misread]);
+    reportMistakes([...mistakes, ...unended], allFindings, output);
     return { ...result, checks: allChecks, history: recorded, speed: clients.readSpeed(), findings: allFindings };
   } catch (error) {
     // The checks beside the faults run until this signal ends them.
@@ -158,6 +160,19 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     await kept.end();
   }
 }
+
+/** CF41, EF5: a mistake in the user's fault or strategy leaves the run without a verdict, unless safety was violated, which nothing
+ *  excuses. Throws CommandFailure "usage". */
+function reportMistakes(mistakes: readonly string[], findings: readonly Finding[], output: Output): void {
+  if (mistakes.length > 0 && !findings.some(({ kind }) => kind === "safety")) throw usageFailure(mistakes.join("\n"));
+  for (const mistake of mistakes) output.say(mistake);
+}
+
+/** A validator ends with the exit code of wrong usage when its strategy's file is at fault. */
+const findFailedStrategies = ({ ends }: LiveTestnet, { scenario }: ProcessPlan): readonly string[] =>
+  [...ends.values()]
+    .filter(({ index, exitCode }) => exitCode === EXIT_CODES.usage && fileRolesOf(scenario, index).length > 0)
+    .map(describeExit);
 
 interface ChaosRunContext extends Attached {
   readonly tell: ProcessRunOptions["tell"];
@@ -172,7 +187,7 @@ interface ChaosRunContext extends Attached {
 
 interface ChaosRun {
   readonly schedule: FaultSchedule;
-  run(): Promise<ProcessRunResult & Pick<Settling, "unjudged"> & { readonly checkedUntilUs: number }>;
+  run(): Promise<ProcessRunResult & Pick<Settling, "unjudged"> & { readonly checkedUntilUs: number; readonly mistakes: readonly string[] }>;
 }
 
 function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRun {
@@ -183,7 +198,8 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const atMs = (): number => Math.round(performance.now() - startMs);
   const recovery = createRecovery();
   const storesLost = new Set<number>();
-  const injector = createInjector(testnet, plan, context.custom);
+  const findHung = (roles: ProcessPlan["scenario"]["byzantine"]) => findHungStrategies(roles, { look: testnet.look, signal });
+  const injector = createInjector(testnet, plan, { custom: context.custom, findHung });
   /** Once agreement is broken, honest validators rightly blame each other as soon as they reconnect. */
   let checkedUntilUs = Number.POSITIVE_INFINITY;
   const stopChecking = (): void => {
@@ -256,10 +272,13 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     const ofAcross = (await across) ?? [];
     const ofClients = (await clients.recorded?.end()) ?? [];
     const watched = await watcher.end();
-    const hung = await findHungStrategies(plan.scenario, waits);
+    const hung = await findHung(plan.scenario.byzantine);
     const last = (await testnet.perform({ type: "status" })) as LiveStatus & { readonly ended: readonly string[] };
-    const crashes = [...last.ended, ...hung, ...injector.failures].map(crashOf);
+    const failed = findFailedStrategies(testnet, plan).filter((text) => last.ended.includes(text));
+    const crashes = [...last.ended.filter((text) => !failed.includes(text)), ...injector.failures].map(crashOf);
+    const mistakes = [...new Set([...failed, ...hung, ...injector.mistakes])];
     const figures = {
+      mistakes,
       checkedUntilUs,
       unjudged,
       finalHeight: last.finalHeight,
@@ -271,7 +290,9 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
     if (expect === "break") return { findings: crashes, ...figures };
     const stands = recovery.isOver ? [] : [{ ...noRecovery(plan.settleMsMax, last.why), timeMs: dueMs }];
     // A validator that has crashed never catches up.
-    const concluded = (await testnet.conclude(Math.max(crashes.length > 0 ? 0 : untilMs, performance.now() + SHOWN_MS))).filter(isJudged);
+    const concluded = (
+      await testnet.conclude(Math.max(crashes.length + mistakes.length > 0 ? 0 : untilMs, performance.now() + SHOWN_MS))
+    ).filter(isJudged);
     const { finalHeight, transactionsFinal } = (await testnet.perform({ type: "status" })) as LiveStatus;
     return {
       findings: [...reported, ...ofAcross.flatMap(({ findings }) => findings), ...watched, ...crashes, ...stands, ...waiting, ...concluded],

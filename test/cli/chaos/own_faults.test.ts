@@ -53,7 +53,8 @@ t.test("CF41: a throw fails the run, and an early end still ends the fault", asy
   const calls = [];
   const broken = recording(calls, "broken", () => Promise.reject(new Error("no such table")));
   await t.rejects(runScenario({ scenario: scenarioOf({ name: "broken" }), faults: { broken } }), {
-    message: /FAILED.*begin of the fault broken threw: no such table/s,
+    code: "usage",
+    message: /^begin of the fault broken threw: no such table$/,
   });
   const ending = new AbortController();
   const cut = recording(calls, "cut", () => ending.abort(new Error("enough")));
@@ -64,7 +65,8 @@ t.test("CF41: a throw fails the run, and an early end still ends the fault", asy
 t.test("CF41: a throw in the end of a fault that lasts forever fails the run", async (t) => {
   const stuck = defineFault({ begin: ({ countEffect }) => countEffect(), end: () => Promise.reject(new Error("still down")) });
   await t.rejects(runScenario({ scenario: scenarioOf({ name: "stuck", for: "forever" }), faults: { stuck } }), {
-    message: /FAILED.*end of the fault stuck threw: still down/s,
+    code: "usage",
+    message: /^end of the fault stuck threw: still down$/,
   });
 });
 
@@ -102,13 +104,17 @@ t.test("the guide's attack breaks agreement on real validators of both runtimes,
 t.test("EF5: a strategy that throws on a real validator fails the run with its error", async (t) => {
   const strategy = createFolder(t).write("broken.mjs", strategyText('onView(view) { if (view > 2) throw new Error("oops"); }'));
   const scenario = { ...scenarioOf(), validators: 4, byzantine: [{ validator: 3, strategy, optional: true }] };
-  await t.rejects(runScenario({ scenario }), { message: /FAILED.*the strategy broken\.mjs threw in onView: Error: oops/s });
+  await t.rejects(runScenario({ scenario }), {
+    code: "usage",
+    message: /^validator 3 .*the strategy broken\.mjs threw in onView: Error: oops/s,
+  });
 });
 
 t.test("EF5: a strategy that hangs after its first effects fails the run", async (t) => {
   const hooks = 'onSend({ kind, view }, { drop }) { if (kind === "vote") drop(); while (view > 2); }';
   const byzantine = [{ validator: 3, strategy: createFolder(t).write("hung.mjs", strategyText(hooks)) }];
   await t.rejects(runScenario({ scenario: { ...scenarioOf(), validators: 4, byzantine } }), {
-    message: /FAILED.*validator 3 has not responded.*the strategy hung\.mjs/s,
+    code: "usage",
+    message: /^validator 3 has not responded.*the strategy hung\.mjs/s,
   });
 });

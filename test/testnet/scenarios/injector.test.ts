@@ -57,6 +57,20 @@ async function run(t: Test, written: { readonly type: string }, isBroken: boolea
   t.same(injector.failures, []);
 }
 
+t.test("EF5: a strategy that has hung is found before a fault takes its process", async (t) => {
+  for (const type of ["kill", "restart", "pause"]) {
+    const plan = planOf({ type, validator: 1 });
+    const scenario = { ...plan.scenario, byzantine: [{ validator: 1, strategy: "/own.ts" }] };
+    const { testnet } = await openMockTestnet(t, { isBroken: true, isLate: false, connections });
+    const calls = [];
+    const perform = async ({ act }) => calls.push(act);
+    const findHung = async ([{ strategy }]) => calls.push("look") && [`${strategy} hangs`];
+    const injector = createInjector({ ...testnet, perform }, { ...plan, scenario, stillMsMax: 0 }, { findHung });
+    await injector.inject(plan.faults[0]);
+    t.same([calls[0], calls.length, injector.mistakes, injector.failures], ["look", 2, ["/own.ts hangs"], []], type);
+  }
+});
+
 for (const written of FAULTS) {
   // The relay keeps the count of a label, so the run without an effect comes first.
   t.test(`CF1: ${written.type} whose injection does nothing is inconclusive`, (t) => run(t, written, true));
