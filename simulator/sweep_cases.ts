@@ -77,7 +77,7 @@ export function runCase(plan: LoadedPlan, index: number): CaseResult {
   }
 }
 
-/** EF5: what a strategy keeps in a variable of its file outlasts the run. Later seeds would then test something else, and none would
+/** EF5: what a strategy keeps in a global or a package outlasts the run. Later seeds would then test something else, and none would
  *  replay. Throws ScenarioError. */
 function requireRepeatable(scenario: Scenario, plan: LoadedPlan, first: Pick<RunResult, "traceHash" | "violation">): void {
   const names = strategyFilesOf([scenario]).map(strategyNameOf);
@@ -86,7 +86,7 @@ function requireRepeatable(scenario: Scenario, plan: LoadedPlan, first: Pick<Run
   if (runOrCrash(scenario, runOptionsOf(plan)).traceHash === first.traceHash) return;
   throw new ScenarioError(
     `seed ${scenario.seed} ran differently the second time, so no failure would replay. If ${names.join(" or ")} keeps state ` +
-      "in a variable of its file, move that into defineStrategy({ memory: () => ({ … }) }), and use memory of the hook's context",
+      "outside its memory, move that into defineStrategy({ memory: () => ({ … }) }), and use memory of the hook's context",
   );
 }
 

@@ -24,6 +24,7 @@ export interface ByzantineMachine {
   persisted(durable: Durable): Durable | undefined;
   submitted(transactions: readonly Uint8Array[]): void;
   viewEntered(view: number): void;
+  started(): void;
   /** Returns undefined if the validator takes part in the DKG honestly. */
   keygenCheat(): KeygenCheat | undefined;
 }
@@ -42,9 +43,8 @@ export interface ByzantineParts {
   readonly sealing: ByzantineSealing | undefined;
   readonly colluders: ByzantineContext["colluders"];
   readonly aggregate: (signatures: readonly Uint8Array[]) => Uint8Array | undefined;
-  readonly send: (to: ValidatorIndex, message: WireMessage, delayMs: number) => void;
-  /** Left out, the links carry whatever a strategy wants. */
-  readonly links?: LinkLimits;
+  readonly send: ByzantineContext["send"];
+  readonly links: LinkLimits;
   /** For the strategies of users' files, which the driver must have loaded. */
   readonly files: FileParts;
   readonly onAct: (strategy: string, view: number, what: string) => void;
@@ -81,7 +81,7 @@ export function createByzantineValidator(parts: ByzantineParts): ByzantineMachin
     proposals: (proposal) => through(proposal, ({ strategy, context }, item) => strategy.beforeProposal?.(item, context)),
     outgoing: (message, route) =>
       through<Outgoing>({ message, delayMs: 0 }, ({ strategy, context }, item) =>
-        strategy.onSend?.(item.message, route, context)?.map((each) => ({ message: each.message, delayMs: each.delayMs + item.delayMs })),
+        strategy.onSend?.(item.message, route, context)?.map((each) => chained(item, each)),
       ),
     incoming(message, from) {
       isFast ||= message.type === "vote" && message.vote.ballot.kind === "fastVote";
@@ -103,10 +103,24 @@ export function createByzantineValidator(parts: ByzantineParts): ByzantineMachin
     submitted(transactions) {
       for (const { strategy, context } of roles) strategy.onSubmit?.(transactions, context);
     },
+    started() {
+      for (const { strategy } of roles) strategy.onStart?.();
+    },
     viewEntered(view) {
       for (const { strategy, context } of roles) strategy.onView?.(view, context);
     },
   };
+}
+
+/** What a strategy has made of an earlier one's message. The earlier one has an effect only if its own message arrives. */
+function chained(earlier: Outgoing, later: Outgoing): Outgoing {
+  const first = later.message === earlier.message ? earlier.onDelivered : undefined;
+  const second = later.onDelivered;
+  const both = (): void => {
+    first?.();
+    second?.();
+  };
+  return { message: later.message, delayMs: earlier.delayMs + later.delayMs, onDelivered: first && second ? both : (first ?? second) };
 }
 
 const strategyOf = (role: ByzantineRole, { files }: ByzantineParts): Strategy =>

@@ -16,12 +16,19 @@ export interface DefinedOptions {
   readonly sendsPerViewMax: number;
   /** Gets what the definition has thrown. The message then passes unchanged. */
   readonly onThrow: (error: unknown, hook: string) => void;
+  /** Called when the context is used outside a hook. Its actions then do nothing. */
+  readonly onLateUse: (error: TypeError) => void;
 }
+
+export type DefinedStrategy = Required<Pick<Strategy, "beforeVote" | "onSend" | "onReceive" | "onView">>;
 
 /** A throw is our own bug, and the schema of a scenario bounds what these send. */
 const BUILT_IN: DefinedOptions = {
   sendsPerViewMax: Number.POSITIVE_INFINITY,
   onThrow(error) {
+    throw error;
+  },
+  onLateUse(error) {
     throw error;
   },
 };
@@ -46,7 +53,7 @@ interface Call {
   hasNote: boolean;
 }
 
-export function createDefined(definition: StrategyDefinition, options = BUILT_IN): Strategy {
+export function createDefined(definition: StrategyDefinition, options = BUILT_IN): DefinedStrategy {
   const signed = createActLedger();
   const context = new HookContext(definition, { ...options, signed });
   const { onSend, onReceive, onView } = definition;
@@ -79,6 +86,7 @@ class HookContext implements SendContext, ReceiveContext {
   readonly #definition: StrategyDefinition;
   readonly #parts: DefinedOptions & { readonly signed: ActLedger };
   #current: Call | undefined;
+  #latest: Call | undefined;
   #memory: { readonly value: unknown } | undefined;
 
   constructor(definition: StrategyDefinition, parts: DefinedOptions & { readonly signed: ActLedger }) {
@@ -90,7 +98,7 @@ class HookContext implements SendContext, ReceiveContext {
   /** Undefined if the hook threw. */
   run({ hook, context, message, peer, view }: Pick<Call, "hook" | "context" | "message" | "peer" | "view">, act: () => void) {
     const call: Call = { hook, context, message, peer, view, isDropped: false, delayMs: 0, added: [], descriptions: [], hasNote: false };
-    this.#current = call;
+    this.#current = this.#latest = call;
     try {
       act();
     } catch (error) {
@@ -197,13 +205,17 @@ class HookContext implements SendContext, ReceiveContext {
   }
 
   get #call(): Call {
-    if (this.#current === undefined) throw new TypeError("a strategy's context works only until its hook returns; send takes a delay");
-    return this.#current;
+    if (this.#current !== undefined) return this.#current;
+    this.#parts.onLateUse(new TypeError("a strategy's context works only until its hook returns; send takes a delay"));
+    // Only a hook hands the context out, so there has been a call.
+    const latest = this.#latest as Call;
+    return { ...latest, context: Object.create(latest.context, { acts: { value: () => false } }) };
   }
 
   #callIn(name: string, ...hooks: readonly Call["hook"][]): Call {
-    if (!hooks.includes(this.#call.hook)) throw new TypeError(`${name} exists only in ${hooks.join(" and ")}`);
-    return this.#call;
+    const call = this.#call;
+    if (call === this.#current && !hooks.includes(call.hook)) throw new TypeError(`${name} exists only in ${hooks.join(" and ")}`);
+    return call;
   }
 }
 

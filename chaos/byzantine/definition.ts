@@ -90,7 +90,7 @@ export interface ReceiveContext<Memory = unknown> extends StrategyContext<Memory
 
 /** A message passes unchanged unless its hook drops or delays it. */
 export interface StrategyDefinition<Memory = unknown> {
-  /** Creates what the strategy remembers. Each validator of each run gets its own, which a variable of the file would not. */
+  /** Creates what the strategy remembers. Each start of each validator gets its own. */
   readonly memory?: (() => Memory) | undefined;
   /** Called for each recipient of each message that the validator's honest code sends. */
   readonly onSend?: ((message: StrategyMessage, context: SendContext<Memory>) => void) | undefined;

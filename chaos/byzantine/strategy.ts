@@ -52,7 +52,7 @@ export interface ByzantineContext {
   /** Aggregates BLS signatures, which needs no key. Absent if the driver does not support it. */
   aggregate?(signatures: readonly Uint8Array[]): Uint8Array | undefined;
   /** Sends an extra message after `delayMs`. The sender is this validator, whatever the message contains. */
-  send(to: ValidatorIndex, message: WireMessage, delayMs: number): void;
+  send(to: ValidatorIndex, message: WireMessage, delayMs: number, onDelivered?: () => void): void;
   /** Undefined where the scenario seals nothing. */
   readonly sealing: ByzantineSealing | undefined;
   /** The accounts and signing functions of the Byzantine builders. */
@@ -65,6 +65,8 @@ export interface ByzantineContext {
 export interface Outgoing {
   readonly message: WireMessage;
   readonly delayMs: number;
+  /** EF3: the driver calls it when the message reaches its recipient. */
+  readonly onDelivered?: (() => void) | undefined;
 }
 
 export type UnsignedProposal = Omit<Proposal, "signature">;
@@ -87,6 +89,8 @@ export interface Strategy {
   onReceive?(message: WireMessage, from: ValidatorIndex, context: ByzantineContext): readonly WireMessage[];
   /** Returns what is written instead; undefined writes nothing. */
   onPersist?(durable: Durable, context: ByzantineContext): Durable | undefined;
+  /** Called at each start of a simulated validator. A real process creates its strategies anew. */
+  onStart?(): void;
   /** Called at each start, before the replica runs. Returns the validator's behaviour in the DKG, which is honest by default. */
   onKeygen?(suite: SealingBackend, context: ByzantineContext): KeygenCheat;
   /** A client's request has arrived, and admission control has not seen it yet. Only simulated validators call it. */

@@ -35,7 +35,8 @@ export async function importFile(url: string): Promise<Readonly<Record<string, u
   }
 }
 
-function redirectEngine(): module.ModuleHooks | undefined {
+/** Undefined under Jest. */
+export function redirectEngine(): module.ModuleHooks | undefined {
   try {
     return module.registerHooks({
       resolve(specifier, context, next) {

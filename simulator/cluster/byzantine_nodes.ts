@@ -3,11 +3,7 @@
 
 import { type ByzantineMachine, createByzantineValidator } from "../../chaos/byzantine/byzantine_validator.ts";
 import type { ByzantineContext } from "../../chaos/byzantine/strategy.ts";
-import { type FileParts, StrategyError } from "../../chaos/byzantine/strategy_files.ts";
-import { type HostReadListener, withHostReads } from "../../chaos/modules/host_reads.ts";
-import { WATCHDOG } from "../../chaos/modules/watchdog.ts";
 import { nodeCountOf } from "../../chaos/scenario/check.ts";
-import { isStrategyFile } from "../../chaos/scenario/strategies.ts";
 import type { TraceEventOf } from "../../chaos/trace/events.ts";
 import type { Fixture } from "../../chaos/workload/fixture.ts";
 import type { ReplicaStatus } from "../../engine/replica/interface.ts";
@@ -15,6 +11,7 @@ import { toHex } from "../../types/bytes.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import type { Host } from "./host.ts";
 import { signProposal, signVote } from "./signing.ts";
+import { filePartsOf } from "./strategy_guards.ts";
 
 /** A Byzantine validator's strategy decided to act in a view. */
 export interface ByzantineAct {
@@ -47,9 +44,10 @@ interface EpochPosition {
 export function createByzantineNodes(parts: {
   readonly host: Host;
   readonly isUp: (node: number) => boolean;
+  readonly reaches: (from: number, to: number) => boolean;
   readonly onActs: (act: ByzantineAct) => void;
 }): ByzantineNodes {
-  const { host, isUp, onActs } = parts;
+  const { host, isUp, reaches, onActs } = parts;
   const { fixture } = host;
   const { scenario } = fixture;
   const everybody = Array.from({ length: nodeCountOf(scenario) }, (_, node) => node);
@@ -94,8 +92,9 @@ export function createByzantineNodes(parts: {
       signVote: (payload) => signVote(fixture, node, payload, identity()),
       signProposal: (unsigned) => signProposal(fixture, node, unsigned, identity()),
       sealing: fixture.sealing === undefined ? undefined : sealing,
-      send(to, message, delayMs) {
-        if (isUp(node)) host.transmit(node, here().order[to] as number, message, delayMs * 1_000);
+      links: { sentFor: (wanted) => wanted, canSend: () => true, reaches: (to) => reaches(node, here().order[to] as number) },
+      send(to, message, delayMs, onDelivered) {
+        if (isUp(node)) host.transmit(node, here().order[to] as number, message, delayMs * 1_000, onDelivered);
       },
       onEffects(role, count) {
         const index = scenario.byzantine.indexOf(role);
@@ -120,24 +119,6 @@ export function createByzantineNodes(parts: {
     },
   };
 }
-
-function filePartsOf({ scheduler, fixture }: Host): FileParts {
-  // Asking for the observer switches the watchdog on, which costs time.
-  const hasFile = fixture.scenario.byzantine.some(({ strategy }) => isStrategyFile(strategy));
-  const observe = hasFile ? WATCHDOG.observer((detail) => new StrategyError(detail)) : undefined;
-  return {
-    // A throw from within the hook would only halt the Byzantine validator, and the run would pass.
-    onError: (error) =>
-      scheduler.after(0, () => {
-        throw error;
-      }),
-    observe: observe && ((what, act) => observe({ what }, () => withHostReads(refuseHostRead, act))),
-  };
-}
-
-const refuseHostRead: HostReadListener = ({ call }) => {
-  throw new Error(`it calls ${call}, so a run would not repeat. Use random and view of its context`);
-};
 
 /** The Byzantine builders, whose keys Byzantine validators may use. */
 function colludersOf({ scenario, builderSecretKeys, ed25519 }: Fixture): ByzantineContext["colluders"] {

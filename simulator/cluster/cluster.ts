@@ -99,12 +99,12 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
     for (const observer of observers) observer(event);
   };
 
-  function transmit(from: number, to: number, message: WireMessage, extraDelayUs: number): void {
-    if (pairs === undefined) return transmitToNode(from, to, message, extraDelayUs);
-    for (const node of pairs.receiversOf(message, { from, to })) transmitToNode(from, node, message, extraDelayUs);
+  function transmit(from: number, to: number, message: WireMessage, extraDelayUs: number, onDelivered?: () => void): void {
+    if (pairs === undefined) return transmitToNode(from, to, message, extraDelayUs, onDelivered);
+    for (const node of pairs.receiversOf(message, { from, to })) transmitToNode(from, node, message, extraDelayUs, onDelivered);
   }
 
-  function transmitToNode(from: number, to: number, original: WireMessage, extraDelayUs: number): void {
+  function transmitToNode(from: number, to: number, original: WireMessage, extraDelayUs: number, onDelivered?: () => void): void {
     const kind = kindOf(original);
     if (host.hooks.filter?.({ from, to, kind, message: original }) === false) return;
     const view = viewOf(original);
@@ -125,6 +125,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
       if (receiver.life !== life || epochs[link] !== epoch || (receiver.state !== "up" && receiver.state !== "paused")) return;
       if (network.hold(from, to, deliver)) return;
       emit({ type: "delivered", atUs: scheduler.nowUs, from, to, kind, view, nth, message });
+      onDelivered?.();
       receiver.receive(message, from);
       stateSyncs[to]?.observe(message, from);
     };
@@ -144,7 +145,8 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const reconnect = (node: number): void => renewLinks([node], [...nodes.keys()]);
   const pairs: Pairs | undefined = scenario.signers && new Pairs({ host, nodeAt: (node) => nodes[node] as SimulatedValidator, reconnect });
 
-  const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", onActs: options.onActs });
+  const reaches = (from: number, to: number): boolean => isRunning(to) && network.isOpen(from, to);
+  const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", reaches, onActs: options.onActs });
   const counts = { resets: 0, byzantine: byzantineNodes.effects };
   const { nodes, configs } = createNodes(host, byzantineNodes, options);
 

@@ -17,7 +17,7 @@ export interface Host {
   readonly hooks: Hooks;
   emit(event: TraceEvent): void;
   /** Sends one message; the network decides on its delivery. */
-  transmit(from: number, to: number, message: WireMessage, extraDelayUs: number): void;
+  transmit(from: number, to: number, message: WireMessage, extraDelayUs: number, onDelivered?: () => void): void;
   /** Called just before and after a write is synced. A fault may stop the validator here. */
   onSave(validator: number, durable: Durable, edge: "before" | "after"): void;
   peerOf(validator: number): PeerKey;

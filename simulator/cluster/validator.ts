@@ -110,6 +110,7 @@ class Validator implements SimulatedValidator {
     const { isSigning, index: validator } = this;
     const { nowUs: atUs } = this.#host.scheduler;
     const self = isSigning ? (validatorOfNode(this.#host.fixture.scenario, validator) as ValidatorIndex) : undefined;
+    this.#byzantine?.started();
     const cheat = this.#byzantine?.keygenCheat();
     const verifyLater = verifyLaterOf(this, this.#host.scheduler);
     const connectLedger = ledgerThreadOf(this, this.#host, this.#after);
@@ -267,7 +268,7 @@ class Validator implements SimulatedValidator {
     if (this.#byzantine === undefined) return this.#host.transmit(this.index, to, message, 0);
     const { view } = this.machineStatus;
     for (const outgoing of this.#byzantine.outgoing(message, { to: ValidatorIndex.of(to), kind: kindOf(message), view })) {
-      this.#host.transmit(this.index, to, outgoing.message, outgoing.delayMs * 1_000);
+      this.#host.transmit(this.index, to, outgoing.message, outgoing.delayMs * 1_000, outgoing.onDelivered);
     }
   }
 

@@ -13,7 +13,7 @@ import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts"
 import type { Machine } from "../../node/machine/machine.ts";
 import { assert } from "../../types/assert.ts";
 import { ValidatorIndex } from "../../types/ids.ts";
-import type { OpenNetwork } from "../faults/faulty_network.ts";
+import type { OpenFaultyNetwork, OpenNetwork } from "../faults/faulty_network.ts";
 import type { CountingFeed, FaultInForce, RoleFault } from "../faults/in_force.ts";
 import { createHookState, type HookState } from "./hook_state.ts";
 import { withMachineHooks } from "./machine_hooks.ts";
@@ -25,7 +25,7 @@ import { byLinks, createStandpoint, type Standpoint } from "./standpoint.ts";
 export interface Misbehaviour {
   wrapMachine(machine: Machine): Machine;
   /** The network opens only once the initial strategies are loaded. */
-  wrapNetwork(open: OpenNetwork): OpenNetwork;
+  wrapNetwork(open: OpenFaultyNetwork): OpenNetwork;
 }
 
 /** Connects to the other colluding validators. Returns a function that sends to them; `onReported` receives from them. */
@@ -111,12 +111,18 @@ function createStrategies({ machine, self, standpoint, keys, hookState, conspire
     status: () => machine.replica.status,
     sealing: sealingOf(machine, standpoint),
     colluders: [],
-    links: REAL_LINKS,
-    files: { onError: exitWith },
+    links: {
+      ...REAL_LINKS,
+      reaches(to) {
+        const link = standpoint.linkOf(to);
+        return link !== undefined && hookState.reaches(link);
+      },
+    },
+    files: { onError: exitWith, onLateUse: exitWith },
     aggregate: machine.identity.bls.aggregate,
-    send(to, message, delayMs) {
+    send(to, message, delayMs, onDelivered) {
       const link = standpoint.linkOf(to);
-      if (link !== undefined) hookState.transmit(link, message, delayMs);
+      if (link !== undefined) hookState.transmit(link, message, delayMs, onDelivered);
     },
     onAct: (strategy, view, what) => tell(`${strategy} in view ${view}: ${what}`),
     onActs: () => undefined,

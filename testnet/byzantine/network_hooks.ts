@@ -14,7 +14,7 @@ import { ValidatorIndex } from "../../types/ids.ts";
 import { encodeMessage, type Message } from "../../types/message.ts";
 import type { PeerKey, Sender } from "../../types/sender.ts";
 import type { PeerStatus } from "../../types/sync/sync.ts";
-import type { OpenNetwork } from "../faults/faulty_network.ts";
+import type { FaultyNetwork, OpenFaultyNetwork, OpenNetwork } from "../faults/faulty_network.ts";
 import { withInstead } from "../faults/instead.ts";
 import type { HookState } from "./hook_state.ts";
 
@@ -26,7 +26,7 @@ export interface NetworkHookParts {
 }
 
 /** EF3: a status, a request and a response each have one place on a real connection, and only a response can wait there. */
-export const REAL_LINKS: LinkLimits = {
+export const REAL_LINKS: Omit<LinkLimits, "reaches"> = {
   sentFor(wanted, honest) {
     const [first] = wanted;
     if (honest.type === "status") return [{ message: first?.message.type === "status" ? first.message : honest, delayMs: 0 }];
@@ -37,7 +37,7 @@ export const REAL_LINKS: LinkLimits = {
 };
 
 /** Wraps `open` with the strategies' hooks. */
-export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): OpenNetwork {
+export function withNetworkHooks(open: OpenFaultyNetwork, parts: NetworkHookParts): OpenNetwork {
   return async (options) => {
     const { self, validators, numbers, handlers } = options;
     if (self === undefined) return open(options);
@@ -51,14 +51,17 @@ export function withNetworkHooks(open: OpenNetwork, parts: NetworkHookParts): Op
       return frame;
     };
     const claims = createClaims(others);
-    let network: Network | undefined;
+    let network: FaultyNetwork | undefined;
     const indexOf = (peer: PeerKey): ValidatorIndex | undefined => network?.peers.find((other) => other.peer === peer)?.validator;
-    const passage = createPassage(parts);
-    network = await open({ ...options, encodeFrame, handlers: hookHandlers(handlers, { passage, indexOf, claims }) });
     const { hookState } = parts;
-    hookState.transmit = createTransmitter(network, { frames, claims, onFailure: parts.onFailure });
+    const passage = createPassage(parts);
+    network = await open({ ...options, encodeFrame, handlers: hookHandlers(handlers, { passage, indexOf, claims, hookState }) });
+    hookState.reaches = (to) =>
+      network.peers.some(({ validator, isLinked, peer }) => validator === to && isLinked && network.isBlockedTo?.(peer) !== true);
+    hookState.transmit = createTransmitter(network, { frames, claims, ...parts });
     hookState.broadcast = (message) => {
-      for (const to of others()) for (const each of passage.outgoing(message, to)) hookState.transmit(to, each.message, each.delayMs);
+      for (const to of others())
+        for (const each of passage.outgoing(message, to)) hookState.transmit(to, each.message, each.delayMs, each.onDelivered);
     };
     return hookNetwork(network, { hookState, passage, indexOf, others });
   };
@@ -110,11 +113,15 @@ function createClaims(others: Others): Claims {
 }
 
 interface Around {
+  readonly hookState: HookState;
   readonly passage: Passage;
   readonly indexOf: (peer: PeerKey) => ValidatorIndex | undefined;
 }
 
-function hookHandlers(handlers: NetworkHandlers, { passage, indexOf, claims }: Around & { readonly claims: Claims }): NetworkHandlers {
+function hookHandlers(
+  handlers: NetworkHandlers,
+  { passage, indexOf, claims, hookState }: Around & { readonly claims: Claims },
+): NetworkHandlers {
   const indexOfSender = (sender: Sender): ValidatorIndex | undefined => {
     if (sender.type === "validator") return sender.validator;
     return sender.type === "relay" ? indexOf(sender.peer) : undefined;
@@ -144,13 +151,15 @@ function hookHandlers(handlers: NetworkHandlers, { passage, indexOf, claims }: A
       const answer = passage.outgoing({ type: "response", requestId, response }, from)[0];
       if (answer?.message.type !== "response") return never();
       if (answer.delayMs > 0) await new Promise((resolve) => setTimeout(resolve, answer.delayMs));
+      answer.onDelivered?.();
       return answer.message.response;
     },
     currentStatus() {
       const status = claims.take() ?? handlers.currentStatus();
       const to = claims.next();
-      const reported = to === undefined ? undefined : passage.outgoing({ type: "status", status }, to)[0]?.message;
-      return reported?.type === "status" ? reported.status : status;
+      const reported = to === undefined ? undefined : passage.outgoing({ type: "status", status }, to)[0];
+      if (to !== undefined && hookState.reaches(to)) reported?.onDelivered?.();
+      return reported?.message.type === "status" ? reported.message.status : status;
     },
   };
 }
@@ -163,11 +172,7 @@ const isFrame = (message: WireMessage): message is Message =>
 
 function createTransmitter(
   network: Network,
-  {
-    frames,
-    claims,
-    onFailure,
-  }: { readonly frames: WeakMap<Message, Uint8Array>; readonly claims: Claims } & Pick<NetworkHookParts, "onFailure">,
+  { frames, claims, hookState, onFailure }: { readonly frames: WeakMap<Message, Uint8Array>; readonly claims: Claims } & NetworkHookParts,
 ): HookState["transmit"] {
   function transmitNow(to: ValidatorIndex, message: WireMessage): void {
     if (isFrame(message)) return network.send(to, message);
@@ -192,25 +197,23 @@ function createTransmitter(
         return message satisfies never;
     }
   }
-  function transmit(to: ValidatorIndex, message: WireMessage): void {
+  function transmit(to: ValidatorIndex, message: WireMessage, onDelivered: Outgoing["onDelivered"]): void {
     try {
       transmitNow(to, message);
+      if (onDelivered !== undefined && hookState.reaches(to)) onDelivered();
     } catch (error) {
       onFailure(`a ${message.type} cannot be encoded: ${messageOf(error)}`);
     }
   }
-  return (to, message, delayMs) => {
-    if (delayMs === 0) transmit(to, message);
-    else setTimeout(() => transmit(to, message), delayMs);
+  return (to, message, delayMs, onDelivered) => {
+    if (delayMs === 0) transmit(to, message, onDelivered);
+    else setTimeout(() => transmit(to, message, onDelivered), delayMs);
   };
 }
 
 const UNANSWERED_MS = 2_000;
 
-function hookNetwork(
-  network: Network,
-  { hookState, passage, indexOf, others }: Around & { readonly hookState: HookState; readonly others: Others },
-): Network {
+function hookNetwork(network: Network, { hookState, passage, indexOf, others }: Around & { readonly others: Others }): Network {
   const isKeptBack = (message: Message): boolean =>
     (message.type === "vote" && hookState.keptBack.has(message.vote)) ||
     (message.type === "proposal" && hookState.keptBack.has(message.proposal));
@@ -222,7 +225,7 @@ function hookNetwork(
     },
     send(to, message) {
       if (isKeptBack(message)) return;
-      for (const each of passage.outgoing(message, to)) hookState.transmit(to, each.message, each.delayMs);
+      for (const each of passage.outgoing(message, to)) hookState.transmit(to, each.message, each.delayMs, each.onDelivered);
     },
     publishTransactions(transactions, hashes, priority) {
       const message = { type: "transactions", transactions } as const;
@@ -231,13 +234,15 @@ function hookNetwork(
         ({ outgoing: [first, ...more] }) => first?.message === message && first.delayMs === 0 && more.length === 0,
       );
       if (isUnchanged) return network.publishTransactions(transactions, hashes, priority);
-      for (const { to, outgoing } of wanted) for (const each of outgoing) hookState.transmit(to, each.message, each.delayMs);
+      for (const { to, outgoing } of wanted)
+        for (const each of outgoing) hookState.transmit(to, each.message, each.delayMs, each.onDelivered);
     },
     async request(peer, request, bounds) {
       const to = indexOf(peer);
       if (to === undefined) return network.request(peer, request, bounds);
-      const asked = passage.outgoing({ type: "request", requestId: 0, request }, to)[0]?.message;
-      const response = asked?.type === "request" ? await network.request(peer, asked.request, bounds) : undefined;
+      const asked = passage.outgoing({ type: "request", requestId: 0, request }, to)[0];
+      if (hookState.reaches(to)) asked?.onDelivered?.();
+      const response = asked?.message.type === "request" ? await network.request(peer, asked.message.request, bounds) : undefined;
       const seen = response === undefined ? undefined : passage.incoming({ type: "response", requestId: 0, response }, to)[0];
       if (seen?.type === "response") return seen.response;
       throw new NetworkError({ code: "gone", detail: "a strategy of this validator hides the answer from its machine", cause: undefined });

@@ -20,9 +20,16 @@ import { createFaultPort, type FaultPort } from "./port.ts";
 
 export type OpenNetwork = (options: NetworkOptions) => Promise<Network>;
 
+export interface FaultyNetwork extends Network {
+  /** Whether the peer's port will drop all that we send it. Absent on a node that no fault can name. */
+  readonly isBlockedTo?: (peer: PeerKey) => boolean;
+}
+
+export type OpenFaultyNetwork = (options: NetworkOptions) => Promise<FaultyNetwork>;
+
 /** Wraps `open` with fault injection. Links with full nodes are unaffected, since no fault can name them. With a roster, faults name
  *  its nodes: builders too (CF30), and nodes that are not validators now. */
-export function withFaults(open: OpenNetwork, feed: CountingFeed, roster?: Roster): OpenNetwork {
+export function withFaults(open: OpenNetwork, feed: CountingFeed, roster?: Roster): OpenFaultyNetwork {
   return async (options) => {
     const isUnderKernel = isInNodeNamespace();
     if (!options.isLocalCluster && !isUnderKernel) {
@@ -114,8 +121,9 @@ function faultyRequests(
     readonly indexOf: (peer: PeerKey) => number | undefined;
     readonly isWorking: (other: number) => boolean;
   },
-): Network {
+): FaultyNetwork {
   return {
+    isBlockedTo: (peer) => !port.isOpen({ from: self, to: indexOf(peer) ?? self }),
     self: network.self,
     get addresses() {
       return network.addresses;

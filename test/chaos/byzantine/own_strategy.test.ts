@@ -7,6 +7,7 @@ import { loadStrategyFile, loadStrategyFiles } from "../../../chaos/byzantine/st
 import { WATCHDOG } from "../../../chaos/modules/watchdog.ts";
 import { readScenario } from "../../../chaos/scenario/read.ts";
 import { writeScenario } from "../../../chaos/scenario/write.ts";
+import { OWN_RUNTIME } from "../../../command/paths.ts";
 import { simulate } from "../../../scripts/entries/testnet.ts";
 import { realise } from "../../../simulator/realise.ts";
 import { shrink } from "../../../simulator/shrink.ts";
@@ -29,9 +30,9 @@ async function load(file) {
   return scenario;
 }
 
-async function scenarioWith(hooks) {
-  folder.write(`own${++count}.mjs`, strategyText(hooks));
-  const text = `version: 1\nbyzantine: [{ validator: 3, strategy: own${count}.mjs }]\nphases: { faultsMs: 1s }\n`;
+async function scenarioWith(hooks, { top = "", faults = "[]" } = {}) {
+  folder.write(`own${++count}.mjs`, `${top}${strategyText(hooks)}`);
+  const text = `version: 1\nbyzantine: [{ validator: 3, strategy: own${count}.mjs }]\nfaults: ${faults}\nphases: { faultsMs: 1s }\n`;
   return load(folder.write("own.yaml", text));
 }
 
@@ -109,6 +110,17 @@ t.test("EF3, EF5: it acts only in the views of its role, and without an effect t
   t.match(missedFaults(idle), [/V3 plays own\d+\.mjs\) had no effect/]);
 });
 
+t.test("EF3: what no node can notice is no effect", async (t) => {
+  const forge = (ms) => `send(to, signVote({ ...m, block: "ab".repeat(32) }), ${ms})`;
+  const cut = "[{ type: cut, from: 3, to: 0, for: forever }]";
+  const effectsOf = async (act, faults) => {
+    const hooks = `onSend(m, { to, send, drop, signVote }) { if (m.kind === "vote" && m.view === 2 && to === 0) ${act}; }`;
+    return runScenario(await scenarioWith(hooks, { faults })).faults.at(-1).count;
+  };
+  t.same([await effectsOf(forge(0)), await effectsOf(forge(600_000)), await effectsOf(forge(0), cut)], [1, 0, 0]);
+  t.same([await effectsOf("drop()"), await effectsOf("drop()", cut)], [1, 0]);
+});
+
 t.test("EF5: a failure shrinks to the views that matter", async (t) => {
   const given = await load(writeGuide(t).two);
   const scenario = { ...given, phases: { ...given.phases, faultsMs: 1_500 } };
@@ -131,6 +143,7 @@ t.test("EF5: a mistake ends the run with the error, and never passes as an hones
     ['onView(view) { if (view === 3) throw new Error("oops"); }', /the strategy own\d+\.mjs threw in onView: Error: oops\n.*own\d+\.mjs:2/],
     ["onSend(message, { to, send }) { send(to, { ...message }); }", /a copy has no signature/],
     ['onSend: () => Promise.reject(new Error("late"))', /it returned a promise/],
+    ["onSend(message, { to, send }) { setTimeout(() => send(to, message), 1); }", /threw in onSend: TypeError: it started a timer/],
     ["onSend(message) { message.view = 1; }", /read.only/],
     ["onSend(message, { send }) { send(9, message); }", /recipient must be a whole number from 0 to 3, not 9/],
     ["onSend(_, { delay }) { delay(-5); }", /a delay in ms must be/],
@@ -145,13 +158,53 @@ t.test("EF5: a mistake ends the run with the error, and never passes as an hones
   }
 });
 
-t.test("EF5: state outside memory is refused, and the same state in memory acts in each seed", async (t) => {
+t.test("EF5: an async helper is refused, and does nothing afterwards", { skip: OWN_RUNTIME === "deno" }, async (t) => {
+  const scenario = await scenarioWith("onSend(_, { drop }) { later(drop); }", { top: "const later = async (act) => (await act)();" });
+  t.throws(() => runScenario(scenario), { name: "ScenarioError", message: /it started a promise/ });
+});
+
+t.test("EF5: a context that is used after the run is the strategy's mistake, once", async (t) => {
+  t.teardown(() => delete globalThis.keptDrop);
+  await runWith("onSend(_, { drop }) { globalThis.keptDrop = drop; }");
+  t.throws(globalThis.keptDrop, { code: "usage", message: /the strategy own\d+\.mjs acted too late/ });
+  t.doesNotThrow(globalThis.keptDrop);
+});
+
+t.test("EF5: the file's variables and its memory begin anew in each run, and at each start of its validator", async (t) => {
+  folder.write("state.mjs", "export const state = { votes: 0 };");
+  const hook = (state) => `onSend({ kind }, { memory, drop }) { if (kind === "vote" && ${state}.votes++ < 2) drop(); }`;
+  for (const [top, hooks] of [
+    ["", `memory: () => ({ votes: 0 }), ${hook("memory")}`],
+    ["const state = { votes: 0 };", hook("state")],
+    ...(OWN_RUNTIME === "deno" ? [] : [['import { state } from "./state.mjs";', hook("state")]]),
+  ]) {
+    const scenario = await scenarioWith(hooks, { top, faults: "[{ type: kill, validator: 3, at: 300ms, for: 100ms }]" });
+    t.same(
+      [1, 2].map((seed) => runScenario({ ...scenario, seed }).faults.at(-1).count),
+      [4, 4],
+      top,
+    );
+  }
+  const random = await scenarioWith("onSend(_, { delay }) { delay(lag); }", { top: "const lag = Math.random() * 400;" });
+  t.throws(() => runScenario(random), { name: "ScenarioError", message: /own\d+\.mjs: .*calls Math\.random\(\)/s });
+});
+
+t.test("EF5: loading a file again also loads the files that it imports", async (t) => {
+  const file = folder.write("importing.mjs", `import "./rule.mjs";\n${strategyText("onView() {}")}`);
+  folder.write("rule.mjs", "");
+  await loadStrategyFile(file);
+  folder.write("rule.mjs", 'throw new Error("edited");');
+  await t.rejects(loadStrategyFile(file), { code: "usage", message: /edited/ });
+});
+
+t.test("EF5: state in a global is refused, and the same state in memory acts in each seed", async (t) => {
   const run = (text) => {
     const byzantine = [{ validator: 3, strategy: folder.write(`own${++count}.mjs`, text) }];
     return simulate({ scenario: { version: 1, byzantine, phases: { faultsMs: "500ms" } }, seeds: 2, cores: 1 });
   };
   const hook = 'if (kind === "vote" && memory.votes++ < 5) drop();';
-  const outside = `const memory = { votes: 0 };\n${strategyText(`onSend({ kind }, { drop }) { ${hook} }`)}`;
+  t.teardown(() => delete globalThis.keptVotes);
+  const outside = `const memory = (globalThis.keptVotes ??= { votes: 0 });\n${strategyText(`onSend({ kind }, { drop }) { ${hook} }`)}`;
   await t.rejects(run(outside), { code: "usage", message: /seed 1 ran differently the second time.*own\d+\.mjs keeps state/ });
   const { verdict } = await run(strategyText(`memory: () => ({ votes: 0 }), onSend({ kind }, { memory, drop }) { ${hook} }`));
   t.match(verdict, { outcome: "held", faults: [{ count: 10 }] });
@@ -178,8 +231,9 @@ t.test("EF3: what real links cannot carry out is no effect", async (t) => {
   const effective = (type) =>
     Object.keys(wishes).filter((wish) => {
       let effects = 0;
-      const plain = { strategy: { onSend: wishes[wish] }, context: { send() {} } };
-      countingEffects(plain, (more) => (effects += more), REAL_LINKS).onSend({ type }, {}, plain.context);
+      const plain = { strategy: { onSend: wishes[wish] }, context: { send: (_to, _message, _delayMs, onDelivered) => onDelivered?.() } };
+      const { onSend } = countingEffects(plain, (more) => (effects += more), { ...REAL_LINKS, reaches: () => true });
+      for (const { onDelivered } of onSend({ type }, {}, plain.context)) onDelivered?.();
       return effects > 0;
     });
   t.same(["vote", "status", "request", "response"].map(effective), [Object.keys(wishes), ["send"], ["drop", "send"], ["drop", "delay"]]);

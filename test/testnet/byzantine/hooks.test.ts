@@ -86,7 +86,8 @@ async function openHooked() {
   const events: string[] = [];
   let below: Pick<NetworkOptions, "handlers" | "encodeFrame"> | undefined;
   const network = {
-    peers: PEERS.map((peer, validator) => ({ peer, validator })),
+    peers: PEERS.map((peer, validator) => ({ peer, validator, isLinked: validator !== 1 })),
+    isBlockedTo: (peer: PeerKey) => peer === PEERS[2],
     broadcast: ({ type }: Message) => void events.push(`all ${type}`),
     send: (to: number, message: Message) => void events.push(`${to} ${below?.encodeFrame?.(message)}`),
   } as unknown as Network;
@@ -120,6 +121,14 @@ t.test("withNetworkHooks: each recipient gets what the strategies want, also fra
   };
   hooked.broadcast(ASKED);
   t.same(events, ["2 1,2", "3 8"]);
+});
+
+t.test("EF3: a message counts only on a connection that is open, and that no fault blocks", async (t) => {
+  const { hookState, hooked } = await openHooked();
+  const delivered: number[] = [];
+  hookState.strategies = { ...HONEST, outgoing: (message, { to }) => [{ message, delayMs: 0, onDelivered: () => delivered.push(to) }] };
+  hooked.broadcast(ASKED);
+  t.same(delivered, [3]);
 });
 
 t.test("withNetworkHooks: what arrives may be hidden from the machine, and the status may lie", async (t) => {
