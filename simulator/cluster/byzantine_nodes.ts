@@ -3,6 +3,7 @@
 
 import { type ByzantineMachine, createByzantineValidator } from "../../chaos/byzantine/byzantine_validator.ts";
 import type { ByzantineContext } from "../../chaos/byzantine/strategy.ts";
+import type { SimulatedNetwork } from "../../chaos/network/network.ts";
 import { nodeCountOf } from "../../chaos/scenario/check.ts";
 import type { TraceEventOf } from "../../chaos/trace/events.ts";
 import type { Fixture } from "../../chaos/workload/fixture.ts";
@@ -11,6 +12,7 @@ import { toHex } from "../../types/bytes.ts";
 import { type AccountId, ValidatorIndex } from "../../types/ids.ts";
 import type { Host } from "./host.ts";
 import { signProposal, signVote } from "./signing.ts";
+import type { SimulatedValidator } from "./simulated_validator.ts";
 import { filePartsOf } from "./strategy_guards.ts";
 
 /** A Byzantine validator's strategy decided to act in a view. */
@@ -43,11 +45,12 @@ interface EpochPosition {
 
 export function createByzantineNodes(parts: {
   readonly host: Host;
-  readonly isUp: (node: number) => boolean;
-  readonly reaches: (from: number, to: number) => boolean;
+  readonly network: Pick<SimulatedNetwork, "isOpen">;
+  readonly stateOf: (node: number) => SimulatedValidator["state"] | undefined;
   readonly onActs: (act: ByzantineAct) => void;
 }): ByzantineNodes {
-  const { host, isUp, reaches, onActs } = parts;
+  const { host, network, stateOf, onActs } = parts;
+  const reaches = (from: number, to: number): boolean => (stateOf(to) === "up" || stateOf(to) === "paused") && network.isOpen(from, to);
   const { fixture } = host;
   const { scenario } = fixture;
   const everybody = Array.from({ length: nodeCountOf(scenario) }, (_, node) => node);
@@ -94,7 +97,7 @@ export function createByzantineNodes(parts: {
       sealing: fixture.sealing === undefined ? undefined : sealing,
       links: { sentFor: (wanted) => wanted, canSend: () => true, reaches: (to) => reaches(node, here().order[to] as number) },
       send(to, message, delayMs, onDelivered) {
-        if (isUp(node)) host.transmit(node, here().order[to] as number, message, delayMs * 1_000, onDelivered);
+        if (stateOf(node) === "up") host.transmit(node, here().order[to] as number, message, delayMs * 1_000, onDelivered);
       },
       onEffects(role, count) {
         const index = scenario.byzantine.indexOf(role);

@@ -145,8 +145,7 @@ export function createSimulatedCluster(options: ClusterOptions): SimulatedCluste
   const reconnect = (node: number): void => renewLinks([node], [...nodes.keys()]);
   const pairs: Pairs | undefined = scenario.signers && new Pairs({ host, nodeAt: (node) => nodes[node] as SimulatedValidator, reconnect });
 
-  const reaches = (from: number, to: number): boolean => isRunning(to) && network.isOpen(from, to);
-  const byzantineNodes = createByzantineNodes({ host, isUp: (node) => nodes[node]?.state === "up", reaches, onActs: options.onActs });
+  const byzantineNodes = createByzantineNodes({ host, network, stateOf: (node) => nodes[node]?.state, onActs: options.onActs });
   const counts = { resets: 0, byzantine: byzantineNodes.effects };
   const { nodes, configs } = createNodes(host, byzantineNodes, options);
 

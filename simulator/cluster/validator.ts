@@ -313,14 +313,13 @@ class Validator implements SimulatedValidator {
   }
 
   #save(durable: Durable, effects: readonly ReplicaEffect[]): void {
-    const { scheduler } = this.#host;
     const { life } = this;
-    this.writeSinceUs = scheduler.nowUs;
+    this.writeSinceUs = this.#host.scheduler.nowUs;
     this.#host.onSave(this.index, durable, "before");
     if (this.life !== life || this.replica === undefined) return;
     const written = this.#byzantine === undefined ? durable : this.#byzantine.persisted(durable);
     if (written !== undefined) this.disk.begin(written);
-    scheduler.after(this.diskConditions.nextWriteUs(), () => {
+    this.#host.scheduler.after(this.diskConditions.nextWriteUs(), () => {
       if (this.life !== life || this.replica === undefined) return;
       this.#whenRunning(() => this.#saved(written, durable, effects));
     });
