@@ -90,7 +90,8 @@ t.test("UP12, NM10: the draft for all modules needs only accounts and targets; a
   const imported: string[] = [];
   const note = (name: string): number => imported.push(name);
   let node = await start(note);
-  const names = MODULES.map(({ api }) => api.name).filter((name) => name !== "validity");
+  // No plan can make a running chain a consortium.
+  const names = MODULES.map(({ api }) => api.name).filter((name) => name !== "validity" && name !== "consortium");
   const { toFillIn, plan } = await node.draft(...names);
   t.strictSame(imported, [], "a chain without modules imports none");
   const given = {
