@@ -6,6 +6,9 @@ import { type Database, sqlite } from "../scripts/entries/sqlite.ts";
 type Context = Pick<OperationContext, "db" | "sender" | "members">;
 type Permit = { number: number; title: string; issuer: string };
 
+/** `revoke` deletes a permit's documents too, and that must fit the work of one operation. */
+const DOCUMENTS_MAX = 100;
+
 const key = { owner: t.text(40), title: t.text(100) };
 const permit = t.object({ number: t.u64, title: t.string, issuer: t.string });
 
@@ -35,7 +38,12 @@ export const define = (later?: { version: number; previous: DefinedApplication; 
       revoke: key,
     },
     replies: { issue: { number: t.u64 } },
-    errors: { forbidden: "Ask the issuer's administrator for a role.", taken: "Choose another title.", missing: "Issue the permit first." },
+    errors: {
+      forbidden: "Ask the issuer's administrator for a role.",
+      taken: "Choose another title.",
+      missing: "Issue the permit first.",
+      full: `A permit has at most ${DOCUMENTS_MAX} documents. Replace one of them.`,
+    },
     queries: {
       list: { input: { owner: key.owner, after: key.title }, output: { permits: t.list(permit, 50) } },
       document: { input: { ...key, name: t.text(40) }, output: { body: t.bytes(40_000) } },
@@ -61,6 +69,8 @@ export const define = (later?: { version: number; previous: DefinedApplication; 
         const found = find(context, owner, title);
         if (found === undefined) return "missing";
         if (found.issuer !== context.members.of(context.sender) || roleOf(context) === "none") return "forbidden";
+        const sql = "SELECT 1 FROM documents WHERE permit = ? AND name <> ? LIMIT 1 OFFSET ?";
+        if (context.db.get(sql, found.number, name, DOCUMENTS_MAX - 1)) return "full";
         context.db.run("REPLACE INTO documents VALUES (?, ?, ?)", found.number, name, body);
         return "ok";
       },

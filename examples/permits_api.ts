@@ -8,7 +8,7 @@ import { whyForeignHost } from "../scripts/entries/node.ts";
 import type { application as Permits } from "./permits.ts";
 
 type Result = OperationResult | ReadResult<object | undefined>;
-const STATUS: Record<string, number> = { badInput: 400, forbidden: 403, missing: 404, taken: 409 };
+const STATUS: Record<string, number> = { badInput: 400, forbidden: 403, missing: 404, taken: 409, full: 409 };
 
 export async function serve({ client, application, port }: { client: Client; application: typeof Permits; port: number }) {
   // Until the plan of an upgrade takes effect, the chain runs the previous version.

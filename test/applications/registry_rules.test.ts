@@ -34,6 +34,15 @@ t.test("init --sql: roles decide who may write, and pages of 50 hold each of an 
   t.same([pageAfter(""), pageAfter("149")], [titles.slice(0, 50), ["150"]]);
 });
 
+t.test("init --sql: a permit takes 100 documents, and can be revoked when all have the largest size", async (t) => {
+  const acme = (await createTestChain(application, { members: ["acme", "globex"] })).as("acme");
+  const boat = { owner: "ada", title: "boat" };
+  const attach = (number) => acme.attach({ ...boat, name: `${number}`, body: new Uint8Array(40_000).fill(7) });
+  acme.issue(boat);
+  t.same(new Set(Array.from({ length: 100 }, (_, number) => attach(number))), new Set(["ok"]));
+  t.same([attach(100), attach(0), acme.revoke(boat)], ["full", "ok", "ok"]);
+});
+
 t.test("init --sql: the API signs only what the path says, and only 504 leaves a write in doubt", async (t) => {
   const calls = [];
   const results = { lost: { type: "unfinished", reason: "deadline" }, unsent: { type: "notSent", reason: "unanswered" } };
