@@ -4,6 +4,7 @@ import { createRouteCaller } from "../client/route_caller.ts";
 import { usageFailure } from "../command/failure.ts";
 import { printable } from "../command/sdk/client.ts";
 import { answered, baseUrlOf, type NodeChoice } from "../command/sdk/node_option.ts";
+import type { DefinedApplication } from "../ledger/modules/application.ts";
 import { findKnown, withAllVersions } from "../ledger/upgrades/known_modules.ts";
 import type { ModuleApi, TableFate } from "../types/modules/declaration.ts";
 import {
@@ -18,7 +19,7 @@ import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
 import { changesOf, REVISIONS } from "../types/revisions.ts";
 import { type ModulesResponse, tableRoutesOf } from "../types/rpc/module_routes.ts";
 
-type Known = readonly { readonly api: ModuleApi; readonly isApplication?: boolean }[];
+type Known = readonly { readonly api: ModuleApi; readonly isApplication?: boolean; readonly application?: unknown }[];
 type Listed = Pick<ModulesResponse, "modules" | "lastPlan">;
 /** Of a plan file, or of a signed plan. */
 type Entry = { readonly name: string; readonly version: number } | PlannedModule;
@@ -26,8 +27,9 @@ type Entry = { readonly name: string; readonly version: number } | PlannedModule
 export interface ReplacedTable {
   readonly module: string;
   readonly table: string;
-  readonly fate: TableFate;
-  /** Null: the node runs release 0.7.0, which does not count them. */
+  /** "mayBeDiscarded": a SQL table that the version names in `discards` (QL10). */
+  readonly fate: TableFate | "mayBeDiscarded";
+  /** Null: it is a SQL table, or the node runs release 0.7.0. The node does not count their rows. */
   readonly rows: number | null;
   /** Those of the first rows, as JSON. */
   readonly keys: readonly unknown[];
@@ -104,13 +106,25 @@ export async function fetchReplacedTables(
         keys,
       });
     }
+    for (const table of discardsOf(next, modules))
+      replaced.push({ module: next.name, table, fate: "mayBeDiscarded", rows: null, keys: [] });
   }
   return replaced;
+}
+
+/** A version that repeats the script of the one before runs none, so only its `activate` could delete. */
+function discardsOf(next: ModuleApi, known: Known): readonly string[] {
+  const application = known.find(({ api }) => api === next)?.application as DefinedApplication | undefined;
+  const { activate, schemaSteps, database } = application?.handlers ?? {};
+  const canDelete = activate !== undefined || schemaSteps?.at(-1)?.version === next.version;
+  return canDelete ? (database?.discards ?? []) : [];
 }
 
 /** Undefined if the plan keeps every table. */
 export function replacedTablesText(replaced: readonly ReplacedTable[]): string | undefined {
   const lines = replaced.flatMap(({ module, table, fate, rows, keys }) => {
+    if (fate === "mayBeDiscarded")
+      return printable(`${module}.${table} is a SQL table that the new version names in discards. The plan may DELETE all of its rows.`);
     const count = rows === null ? "an unknown number of rows" : rows === 1 ? "1 row" : `${rows} rows`;
     if (fate === "migrated") return `${module}.${table} has ${count}, which the new version migrates.`;
     if (fate === "rewritten") return `${module}.${table} has ${count}, which the new version rewrites. It may DELETE some.`;

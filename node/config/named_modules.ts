@@ -34,6 +34,7 @@ export interface PlannableEntry<Commands = PlanEncoding> {
 export type PlannableModule<Commands = PlanEncoding> = Partial<Commands> & {
   readonly api: ModuleApi;
   readonly isApplication?: boolean;
+  readonly application?: unknown;
   readonly file?: string | undefined;
 };
 
@@ -43,6 +44,7 @@ export const plannableOf = <Commands>(entries: readonly PlannableEntry<Commands>
       ...((await commands?.())?.commands as Partial<Commands>),
       api,
       isApplication: application !== undefined,
+      application,
       file,
     })),
   );
