@@ -41,8 +41,8 @@ export const ACTIONS = {
   insert: 18, pragma: 19, read: 20, select: 21, update: 23, alterTable: 26, reindex: 27, function: 31, recursive: 33,
 } as const;
 
-/** Returns why the action is refused, or undefined. `subject` is its table, pragma or function, and `column` what it reads. */
-export type Authorizer = (action: number, subject: string, column: string) => string | undefined;
+/** Returns why the action is refused, or undefined. `subject` is its table, pragma or function. */
+export type Authorizer = (action: number, subject: string) => string | undefined;
 
 const HANDLER_ACTIONS: ReadonlySet<number> = new Set(
   (["delete", "insert", "read", "select", "update", "function", "recursive"] as const).map((name) => ACTIONS[name]),

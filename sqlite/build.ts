@@ -39,6 +39,7 @@ type FunctionName =
   | "limit"
   | "open_v2"
   | "prepare_v2"
+  | "preupdate_hook"
   | "randomness"
   | "result_error"
   | "set_authorizer"

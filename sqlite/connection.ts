@@ -1,7 +1,7 @@
 /** A handler's `db`. It keeps an image of the engine with the schema read, and one for each prepared statement. An image depends only on
  *  the schema and the statement's text, so it does not matter when a node has made it (QL3). */
 
-import type { PageFile, Sql, SqlInput, SqlRow } from "../types/modules/database.ts";
+import type { KeptTables, PageFile, Sql, SqlInput, SqlRow } from "../types/modules/database.ts";
 import { authorizeHandler } from "./allowed.ts";
 import { type Engine, type Statement, sharedEngine } from "./engine.ts";
 import { SqlError } from "./error.ts";
@@ -22,7 +22,7 @@ const FAILURE_WORK = 16;
 
 const CACHED_BYTES_MAX = 32 * 2 ** 20;
 
-export function connect(file: PageFile): Sql {
+export function connect(file: PageFile, kept?: KeptTables): Sql {
   let opened: Image | undefined;
   const cache = new Map<string, Prepared>();
   let cachedBytes = 0;
@@ -40,6 +40,7 @@ export function connect(file: PageFile): Sql {
     opened ??= open(engine);
     const outcome = engine.machine.run({ image: opened, file, workMax: file.workLeft / PREPARATION_SHARE, isSchemaOnly: true }, () => {
       engine.authorizer = authorizeHandler;
+      if (kept !== undefined) engine.keepRows(kept);
       const [statement, second] = engine.statementsOf(sql);
       if (statement === undefined || second !== undefined) throw new SqlError("error", "give exactly one statement");
       return statement;
@@ -64,7 +65,10 @@ export function connect(file: PageFile): Sql {
       chargeUpTo(file, statement.work);
       if (!statement.isReadOnly) file.requireWritable();
       engine.authorizer = authorizeHandler;
-      const outcome = engine.machine.run({ image: statement.image, file, workMax: file.workLeft }, () => finish(engine, statement));
+      const outcome = engine.machine.run({ image: statement.image, file, workMax: file.workLeft }, () => {
+        if (kept !== undefined) engine.keepRows(kept);
+        return finish(engine, statement);
+      });
       const result = settle(file, outcome);
       engine.machine.files.commit(file);
       return result;

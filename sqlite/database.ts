@@ -10,7 +10,7 @@ import { migrate } from "./migration.ts";
 export interface SqliteOptions {
   /** The most that the file may grow to, from 1 to 4,096 MiB. 1,024 when left out. A node needs up to three times as much memory. */
   readonly mebibytesMax?: number;
-  /** The tables that the script may drop, delete from, or replace without copying. */
+  /** The tables that the script and `activate` may delete from, and that the script may drop or rebuild with other values or fewer keys. */
   readonly discards?: readonly string[];
 }
 
@@ -34,13 +34,13 @@ export function defineDatabase(script: string, options: SqliteOptions, findEngin
     pagesMax: (mebibytesMax * 2 ** 20) / PAGE_BYTES,
     engine: `sqlite ${ENGINE_SHA256} ${RULES_VERSION}`,
     load,
-    connect(file) {
+    connect(file, kept) {
       load();
-      return connect(file);
+      return connect(file, kept);
     },
     migrate(file, version) {
       load();
-      migrate(file, database, version);
+      return migrate(file, database, version);
     },
   };
   return database;

@@ -1,9 +1,9 @@
 /** SQLite's calls on a machine: opening the database, and preparing, binding and stepping a statement. Each must be a part of a run. */
 
-import { PAGE_BYTES, type SqlInput, type SqlRow, type SqlValue } from "../types/modules/database.ts";
+import { type KeptTables, PAGE_BYTES, type SqlInput, type SqlRow, type SqlValue } from "../types/modules/database.ts";
 import { ACTIONS, ALLOWED_FUNCTIONS, type Authorizer, LIMITS, VALUE_BYTES_MAX } from "./allowed.ts";
 import { pointersTo } from "./build.ts";
-import { SqlError, type SqlErrorCode } from "./error.ts";
+import { lossOf, SqlError, type SqlErrorCode } from "./error.ts";
 import { type Image, Machine, TICKS_PER_WORK } from "./machine.ts";
 
 export interface Statement {
@@ -22,7 +22,7 @@ const ERROR_CODES: Readonly<Record<number, SqlErrorCode>> = { 18: "tooBig", 19: 
 /** SQLite reports these limits as ordinary errors. */
 const LIMIT_MESSAGE = /^(too many |at most |Recursion limit|[\w /]+ too (deep|large|complex)\b)/;
 const TYPES = { integer: 1, real: 2, text: 3, null: 5 } as const;
-const CONFIG = { pageCache: 7, memoryStatistics: 9, lookaside: 13, foreignKeys: 1002, stablePlans: 1007 } as const;
+const CONFIG = { pageCache: 7, memoryStatistics: 9, lookaside: 13, foreignKeys: 1002, stablePlans: 1007, legacyRename: 1012 } as const;
 const READ_WRITE_CREATE = 6;
 const UTF8 = 1;
 
@@ -54,6 +54,9 @@ export class Engine {
   #refusedFunctions: ReadonlySet<string> = new Set();
   /** Why the authorizer has refused the statement. */
   #refusal: string | undefined;
+  /** The function pointer of `#noteChange`. */
+  #changeHook = 0;
+  #kept: KeptTables | undefined;
 
   constructor() {
     const { machine } = this;
@@ -121,6 +124,20 @@ export class Engine {
     return rows;
   }
 
+  /** Runs one query of this folder's own, without keeping its rows. */
+  scan(sql: string, visit: (values: readonly SqlValue[]) => void): void {
+    const { exports: c } = this.machine;
+    const { authorizer } = this;
+    this.authorizer = undefined;
+    const [first] = this.statementsOf(sql);
+    const statement = first as Statement;
+    let code = c.sqlite3_step(statement.at);
+    for (; code === ROW; code = c.sqlite3_step(statement.at)) visit(statement.columns.map((_, index) => this.#column(statement.at, index)));
+    this.#check(code);
+    this.finalize(statement);
+    this.authorizer = authorizer;
+  }
+
   finalize({ at }: Statement): void {
     this.machine.exports.sqlite3_finalize(at);
   }
@@ -133,6 +150,24 @@ export class Engine {
   /** Unlike the pragma, it works inside a transaction. */
   enforceForeignKeys(isOn: boolean): void {
     this.machine.exports.sqlite3__wasm_db_config_ip(this.#connection, CONFIG.foreignKeys, Number(isOn), 0);
+  }
+
+  /** While this is on, renaming a table neither checks nor rewrites views and the bodies of triggers. */
+  renameWithoutViews(isOn: boolean): void {
+    this.machine.exports.sqlite3__wasm_db_config_ip(this.#connection, CONFIG.legacyRename, Number(isOn), 0);
+  }
+
+  /** QL10: the rest of this run fails at the first row that leaves a kept table, by DELETE, REPLACE, a cascade or a trigger. A statement
+   *  must also be prepared after this call, or SQLite empties a table without reporting its rows. */
+  keepRows(kept: KeptTables): void {
+    this.#kept = kept;
+    this.machine.exports.sqlite3_preupdate_hook(this.#connection, this.#changeHook, 0);
+  }
+
+  #noteChange(action: number, table: number): void {
+    this.machine.spend(VALUE_TICKS);
+    const origin = action === ACTIONS.delete ? this.#kept?.(this.machine.textAt(table)) : undefined;
+    if (origin !== undefined) throw lossOf(origin, `deletes rows of ${origin}`);
   }
 
   #imageAfter(image: Image, body: () => void): Image {
@@ -164,7 +199,9 @@ export class Engine {
     const to = pointersTo(c, {
       authorize: ["iiiiiii", (_: number, action: number, first: number, second: number) => this.#authorize(action, first, second)],
       refuse: ["viii", (context: number) => c.sqlite3_result_error(context, message, -1)],
+      change: ["viiiiijj", (_: number, __: number, action: number, ___: number, table: number) => this.#noteChange(action, table)],
     });
+    this.#changeHook = to.change;
     this.#refusedFunctions = new Set(refused.map(({ name }) => name as string));
     // The authorizer does not see a generated column that ALTER TABLE adds, so the functions are replaced too.
     for (const { name, narg } of refused) {
@@ -181,11 +218,9 @@ export class Engine {
   #authorize(action: number, first: number, second: number): number {
     if (this.authorizer === undefined) return OK;
     this.machine.spend(VALUE_TICKS);
-    const subject = this.machine.textAt(action === ACTIONS.function ? second : first);
+    const subject = this.machine.textAt(action === ACTIONS.function || action === ACTIONS.alterTable ? second : first);
     const isRefusedCall = action === ACTIONS.function && this.#refusedFunctions.has(subject);
-    const refusal = isRefusedCall
-      ? `the function ${subject}() is not allowed`
-      : this.authorizer(action, subject, action === ACTIONS.read ? this.machine.textAt(second) : "");
+    const refusal = isRefusedCall ? `the function ${subject}() is not allowed` : this.authorizer(action, subject);
     this.#refusal ??= refusal;
     return refusal === undefined ? OK : DENY;
   }

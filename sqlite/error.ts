@@ -19,3 +19,8 @@ export class SqlError extends Error {
     return value instanceof Error && value.name === "SqlError";
   }
 }
+
+/** QL10: refuses a script or an `activate`. `loss` says what it does to `table`. */
+export function lossOf(table: string, loss: string): SqlError {
+  return new SqlError("refused", `it ${loss}; if that is meant, write sqlite(script, { discards: ["${table}"] })`);
+}

@@ -257,8 +257,8 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
     const fit: typeof fittedOutput = handlers.database === undefined ? (_, output) => output : fittedOutput;
     const hasHookWork = module.changes.pricedWork && costsIn(api).hookWork !== undefined;
     const start = ({ fromApi: _, ...migration }: Migration): void => {
-      migrateFrom(migration.fromVersion);
-      activate?.({ ...context(), ...migration });
+      const guarded = migrateFrom(migration.fromVersion);
+      activate?.({ ...context(), db: guarded, ...migration });
     };
     const migrate = (migration: Migration): void =>
       module.changes.namedReplacements ? migrateAll({ api, tables }, migration, start) : start(migration);

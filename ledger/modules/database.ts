@@ -2,7 +2,15 @@
  *  imports the engine, which only the application's own file does. */
 
 import { sha256 } from "../../crypto/application_hash.ts";
-import { type Database, PAGES_DECLARATION, PAGES_TABLE, type PageFile, type PageTable, type Sql } from "../../types/modules/database.ts";
+import {
+  type Database,
+  type KeptTables,
+  PAGES_DECLARATION,
+  PAGES_TABLE,
+  type PageFile,
+  type PageTable,
+  type Sql,
+} from "../../types/modules/database.ts";
 import type { ModuleDeclaration } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { FIRST_TABLES_MAX } from "../../types/modules/limits.ts";
@@ -66,19 +74,21 @@ export interface OpenDatabase {
   readonly db: Sql;
   /** The application's own tables. */
   readonly tables: ModuleContext["tables"];
-  /** Runs the scripts of the versions after this one. */
-  migrateFrom(version: number): void;
+  /** Runs the scripts of the versions after this one. Returns the `db` of `activate`, which may delete only what a script may (QL10). */
+  migrateFrom(version: number): Sql;
 }
 
 export function openDatabase({ database, schemaSteps = [] }: DatabaseHandlers, module: ModuleContext): OpenDatabase {
-  if (database === undefined) return { db: NO_DATABASE, tables: module.tables, migrateFrom: () => undefined };
+  if (database === undefined) return { db: NO_DATABASE, tables: module.tables, migrateFrom: () => NO_DATABASE };
   const { [PAGES_TABLE]: _, ...tables } = module.tables;
   const file = pageFileOf(module.pages as PageTable, module, database);
   return {
     db: database.connect(file),
     tables,
     migrateFrom(from) {
-      for (const step of schemaSteps) if (step.version > from) step.database.migrate(file, step.version);
+      let kept: KeptTables = (table) => (database.discards.includes(table) ? undefined : table);
+      for (const step of schemaSteps) if (step.version > from) kept = step.database.migrate(file, step.version);
+      return database.connect(file, kept);
     },
   };
 }

@@ -64,7 +64,7 @@ const OTHERS = [
   "DROP TABLE t0",
   "SELEC 1",
   "SELECT * FROM nowhere",
-  "SELECT * FROM lucky",
+  "SELECT * FROM (SELECT random())",
   "INSERT INTO log (line) VALUES (datetime())",
   "INSERT INTO v0 (id, a) VALUES (1, 2)",
   "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n",
@@ -101,7 +101,6 @@ export function schemaOf(seed: number): string {
   return `${TABLES.map(tableOf).join("\n")}
     CREATE VIEW v0 AS SELECT t0.id, t0.a, t2.b, t2.c FROM t0 LEFT JOIN t2 USING (id);
     CREATE TRIGGER v0_on INSTEAD OF INSERT ON v0 BEGIN INSERT INTO log (line) VALUES (new.a); END;
-    CREATE VIEW lucky AS SELECT random();
     ALTER TABLE t2 ADD CONSTRAINT other CHECK (a IS NOT 14);
     ${pick("", "ALTER TABLE t2 DROP CONSTRAINT other;", "ALTER TABLE t1 ALTER b SET NOT NULL;", "ALTER TABLE t2 ALTER a DROP NOT NULL;")}
     CREATE TABLE log (id INTEGER PRIMARY KEY, line);

@@ -13,7 +13,7 @@ import { compareLedgers } from "./hidden_state.ts";
 t.setTimeout(300_000);
 
 /** Of the results, work and pages of 500 statements each, on every runtime. If one changes, stored chains no longer replay (QL11). */
-const RECORDED = ["3eec81948c2ea717", "e1b06481bf7f225a", "9a6f77dac4195ac3", "120f807b057f9e1e", "7fc4ee9586ec2838", "9b099d79fdced5f8"];
+const RECORDED = ["85d265a9ff800b22", "7686ea50147c8c1d", "8c73fc8e07571cb8", "9da142fa63335651", "7c90274c54cd95c7", "652b97a8ae3ca2f7"];
 
 const seen = { outcomes: {}, functions: new Set() };
 

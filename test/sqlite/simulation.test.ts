@@ -53,7 +53,7 @@ t.test("QL1, QL9: the ledger and its model agree through a restart, an upgrade a
 
 t.test("QL10: a migration that loses rows is a violation", async (t) => {
   const { choice, scenario } = await load(t, CALM, { script: "DELETE FROM grants WHERE amount = 0" });
-  t.match(runProbe(scenario, choice.modules).violation, { detail: /script of version 2: it keeps \d+ of the \d+ rows of grants/ });
+  t.match(runProbe(scenario, choice.modules).violation, { detail: /script of version 2: it deletes rows of grants/ });
 });
 
 t.test("a workload and a property read the database, before and after a block", async (t) => {

@@ -10,7 +10,7 @@ import { pageOfRow, readOnlyFile } from "../../types/modules/database.ts";
 import { queryOnPages } from "../../types/modules/page_query.ts";
 import { openLab, versionOf } from "./chain.ts";
 
-const NOTES = `CREATE TABLE notes (id INTEGER PRIMARY KEY, text UNIQUE); CREATE VIEW lucky AS SELECT random();
+const NOTES = `CREATE TABLE notes (id INTEGER PRIMARY KEY, text UNIQUE);
   CREATE TABLE tags (note REFERENCES notes ON DELETE CASCADE, tag)`;
 const FOREVER = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)";
 const open = (options = {}, more = {}) => openLab(versionOf(NOTES, options, more));
@@ -140,7 +140,7 @@ t.test("QL4: a handler cannot change the schema, reach the host or call a functi
   for (const sql of refused) t.match(run(sql).error, { code: "refused" }, sql);
   for (const table of ["sqlite_stmt", "sqlite_dbpage", "dbstat", "bytecode('SELECT 1')", "tables_used('SELECT 1')"])
     t.match(run(`SELECT * FROM ${table}`).error, { message: /^no such table/ }, table);
-  t.match(run("SELECT * FROM lucky").error, { code: "refused" });
+  await t.rejects(openLab(versionOf("CREATE VIEW lucky AS SELECT random()")), /read lucky: the function random\(\) is not allowed/);
   t.match(run("DELETE FROM sqlite_schema").error, { message: /may not be modified/ });
   for (const sql of ["", "SELECT 1; SELECT 2"]) t.match(run(sql).error, { message: "give exactly one statement" });
   t.match(run("DELETE FROM notes\0 WHERE id = 1").error, { message: /zero character/ });

@@ -46,21 +46,24 @@ export interface PageTable extends Pick<PageFile, "workLeft" | "charge" | "requi
   writePage(page: number, source: Uint32Array, at: number, pagesMax: number): void;
 }
 
+/** QL10: for a table that must keep its rows during an upgrade, the name that it had before. Undefined for any other table. */
+export type KeptTables = (table: string) => string | undefined;
+
 /** What `sqlite()` returns. */
 export interface Database {
   /** The statements that this version of the application applies to the schema. */
   readonly script: string;
-  /** The tables that may lose rows through the script. */
+  /** The tables that may lose rows through the script and `activate`. */
   readonly discards: readonly string[];
   readonly pagesMax: number;
   /** Names the engine's build and the rules under which it runs. */
   readonly engine: string;
   /** Reads the engine's file, once. Throws an error that says what to install. */
   load(): void;
-  /** The schema must not change while the result is in use. */
-  connect(file: PageFile): Sql;
+  /** The schema must not change while the result is in use. A statement fails if it deletes a row of a table in `kept`. */
+  connect(file: PageFile, kept?: KeptTables): Sql;
   /** Runs the script. `version` is the application's. */
-  migrate(file: PageFile, version: number): void;
+  migrate(file: PageFile, version: number): KeptTables;
 }
 
 export const PAGES_TABLE = "sqlPages";
