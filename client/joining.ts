@@ -19,6 +19,7 @@ import { type FeeOptions, gasOf } from "./fees.ts";
 import { hasParts, isAllOrNone, quotesParts, sideCountOf } from "./gas.ts";
 import { createJoiner, type Joinable } from "./joiner.ts";
 import { findOperationsError } from "./operations.ts";
+import { IN_FLIGHT_MAX } from "./send_queue.ts";
 
 /** One caller's slots within a joined transaction. */
 export interface Part {
@@ -46,8 +47,16 @@ export interface Shareable {
 const JOINED_SLOTS_MAX = 63;
 /** The most that a ciphertext may always have (GW20). */
 const JOINED_GAS_MAX = ENTRY_GAS * laneEntriesOf(ENTRIES_CLASS_MAX);
-/** CL67: open calls on a database need no size class. Such a transaction has an eighth of a block's gas, and two blocks are under way. */
-export const DATABASE_LIMITS = { sizeMax: 8 * JOINED_SLOTS_MAX, underWayMax: 16 } as const;
+/** CL67: calls that wait for a turn must do so in their joiner, where they fill transactions. In a later queue they would stay as small
+ *  transactions, and a steady stream of calls would fall further and further behind. */
+export const JOINED_LIMITS = {
+  payments: { sizeMax: JOINED_SLOTS_MAX, underWayMax: IN_FLIGHT_MAX },
+  /** CL68: so many full transactions take a fifth of the work that a block has for its sealed lane. */
+  modules: { sizeMax: JOINED_SLOTS_MAX, underWayMax: 8 },
+  /** Open calls on a database need no size class. Such a transaction has an eighth of a block's gas, and two blocks are under way. */
+  database: { sizeMax: 8 * JOINED_SLOTS_MAX, underWayMax: 16 },
+  unbounded: { sizeMax: JOINED_SLOTS_MAX, underWayMax: Number.POSITIVE_INFINITY },
+} as const;
 /** Why a transaction may be left unsigned because of its size or of one call. Any other reason holds for each call alone too. */
 const PARTING_REASONS: readonly unknown[] = [
   "tooManyOperations",
@@ -71,6 +80,7 @@ export const isJoining = ({ join, joinOrders, fee = "advised" }: JoinSwitch & Fe
 
 const isOrder = ({ kind }: Operation): boolean => kind === place || kind === quote;
 export const hasOrder = (slots: readonly Operation[]): boolean => slots.some(isOrder);
+export const isPaying = (slots: readonly Operation[]): boolean => slots.every(({ kind }) => PAYING_KINDS.includes(kind));
 export const hasModules = (slots: readonly Operation[]): boolean => slots.some(({ kind }) => isLongKind(kind));
 
 /** `isAsked`: the caller has given `join` to an encrypted call. */
@@ -84,7 +94,7 @@ export function canShare(call: Shareable, { isSealed, isAsked }: Readonly<Record
   // GW12: alone, these calls would get a gas slot or an estimate.
   const gasIfWatched = gasForWork(MOVEMENT_WORK * (sideCountOf(slots) + 2 * spareSlots));
   if (gasIfWatched > Math.max(slots.length + spareSlots, declaredGas) || (hasModules(slots) && !isAllOrNone(slots))) return false;
-  if (!hasOrder(slots)) return hasOnly(PAYING_KINDS);
+  if (!hasOrder(slots)) return isPaying(slots);
   // An open cancel would no longer have priority (MK20).
   return isSealed ? hasOnly(SEALED_KINDS) : slots.every((slot) => isOrder(slot) && slot.flags === 0);
 }
@@ -122,7 +132,7 @@ export function sizeClassOf(
  *  is under way (CL25). */
 export function createCallJoiner<Call extends Joinable, Result extends { readonly type: string; readonly reason?: string | undefined }>(
   send: (calls: readonly Call[], how: { readonly canPart: boolean }) => Promise<Result>,
-  limits: Readonly<Record<"sizeMax" | "underWayMax", number>> = { sizeMax: JOINED_SLOTS_MAX, underWayMax: Number.POSITIVE_INFINITY },
+  limits: Readonly<Record<"sizeMax" | "underWayMax", number>> = JOINED_LIMITS.unbounded,
 ): (call: Call) => Promise<Result> {
   const needsParting = ({ type, reason }: Result): boolean => type === "notSent" && PARTING_REASONS.includes(reason);
   return createJoiner({ ...limits, send, needsParting });

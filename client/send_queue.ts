@@ -6,6 +6,9 @@ import { createNonceSpan } from "./nonces.ts";
 import { createOrderAges } from "./order_age.ts";
 import { isTrading } from "./sender_state.ts";
 
+/** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
+export const IN_FLIGHT_MAX = 64;
+
 interface QueueOptions<Result> {
   readonly deadlineMs: number;
   readonly inFlightMax: number;

@@ -4,17 +4,17 @@ import { GAS_DEFAULT } from "../../types/fees/work.ts";
 import {
   canShare,
   createCallJoiner,
-  DATABASE_LIMITS,
   hasModules,
   hasOrder,
   isJoining,
+  isPaying,
+  JOINED_LIMITS,
   joinedSizeOf,
   type Part,
   type Shareable,
 } from "../joining.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { OperationResult, TransactionOptions } from "./interface.ts";
-import { createLimiter } from "./limiter.ts";
 import type { Session } from "./session.ts";
 import { ABORTED, type Member, type SendSingle, sendShared } from "./shared_transaction.ts";
 import type { Shares } from "./shares.ts";
@@ -28,22 +28,17 @@ interface Joining {
   readonly shares: Shares;
 }
 
+type Call = Pick<Member, "encoded" | "options" | "size">;
 type Join = (member: Member) => Promise<OperationResult>;
 
 /** Any other option is about a transaction of the caller's own. */
 const SHARED_OPTIONS = ["sealed", "prove", "atomic", "signal", "join", "spareSlots", "codes", "order", "onFollowed", "onReported"];
 const ASKED_OPTIONS = [...SHARED_OPTIONS, "onSigned"];
-/** CL68: so many full transactions of modules' operations take a fifth of the work that a block has for its sealed lane. */
-const HEAVY_UNDER_WAY_MAX = 8;
 
 export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations, options: TransactionOptions) => Promise<OperationResult> {
   const { session, single } = joining;
-  const inHeavyTurn = createLimiter(HEAVY_UNDER_WAY_MAX);
 
-  function sendMembers(
-    members: readonly Member[],
-    { canPart, isOpen, isBounded }: Readonly<Record<"canPart" | "isOpen" | "isBounded", boolean>>,
-  ) {
+  function sendMembers(members: readonly Member[], { canPart, isOpen }: Readonly<Record<"canPart" | "isOpen", boolean>>) {
     const [only] = members;
     if (only !== undefined && members.length === 1 && only.hasLeft !== true) {
       only.isAlone = true;
@@ -53,9 +48,7 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     // A call that has not asked for it never shares an allowance with a module's operation. The draft is then refused, and they part.
     const isSafeOnlyApart = members.some(({ encoded, options }) => hasModules(encoded.slots) && !options.join);
     const withParts = canPart && hasModules(slots) && (single.chainHasParts() || isSafeOnlyApart);
-    const send = () => sendShared(single.send, members, { canPart, withParts, isOpen });
-    // CL25: an order waits only in the queue that knows its age.
-    return withParts && !isBounded && !hasOrder(slots) ? inHeavyTurn(send) : send();
+    return sendShared(single.send, members, { canPart, withParts, isOpen });
   }
 
   function mayJoin(call: Shareable, { parts }: EncodedOperations, options: TransactionOptions): boolean {
@@ -71,24 +64,27 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     return isAsked || (isDeclared && single.chainHasParts());
   }
 
-  const joinerOf = ({ isOpen, limits }: { readonly isOpen: boolean; readonly limits?: typeof DATABASE_LIMITS }): Join =>
-    createCallJoiner(
-      (members: readonly Member[], { canPart }) => sendMembers(members, { canPart, isOpen, isBounded: limits !== undefined }),
-      limits,
-    );
-  const joiners = {
-    open: joinerOf({ isOpen: true }),
-    reserved: joinerOf({ isOpen: false }),
-    heavy: joinerOf({ isOpen: false }),
-    database: joinerOf({ isOpen: true, limits: DATABASE_LIMITS }),
-  };
+  const joinerOf = (kind: keyof typeof JOINED_LIMITS, { isOpen }: { readonly isOpen: boolean }): Join =>
+    createCallJoiner((members: readonly Member[], { canPart }) => sendMembers(members, { canPart, isOpen }), JOINED_LIMITS[kind]);
+  const joinersOf = (how: { readonly isOpen: boolean }) => ({
+    payments: joinerOf("payments", how),
+    modules: joinerOf("modules", how),
+    orders: joinerOf("unbounded", how),
+  });
+  const open = joinersOf({ isOpen: true });
+  const encrypted = joinersOf({ isOpen: false });
+  const unreserved = joinerOf("unbounded", { isOpen: false });
+  const database = joinerOf("database", { isOpen: true });
 
-  function joinerFor({ slots, parts }: EncodedOperations, { sealed, join }: TransactionOptions): Join {
+  function joinerFor({ encoded: { slots, parts }, options: { sealed, join }, size }: Call): Join {
     const hasGroup = (join || undefined)?.group !== undefined;
-    if (!(sealed ?? single.chainCanSeal()) && !hasGroup && parts.every(({ api }) => api?.database !== undefined)) return joiners.database;
-    if (sealed === false) return joiners.open;
-    // CL68: beside modules' operations, which a group may have too, a payment or an order would lose its reserved work.
-    return hasModules(slots) || hasGroup ? joiners.heavy : joiners.reserved;
+    if (!(sealed ?? single.chainCanSeal()) && !hasGroup && parts.every(({ api }) => api?.database !== undefined)) return database;
+    const joiners = sealed === false ? open : encrypted;
+    if (!hasGroup && !hasModules(slots)) return isPaying(slots) ? joiners.payments : joiners.orders;
+    // CL25: an order, which a group may have too, waits only in the queue that knows its age. Large calls gain nothing by waiting here.
+    if (!hasGroup && !hasOrder(slots) && 2 * size <= JOINED_LIMITS.modules.sizeMax) return joiners.modules;
+    // CL68: beside modules' operations, which a group may have too, an encrypted order would lose its reserved work.
+    return sealed === false ? open.orders : unreserved;
   }
 
   return async (encoded, options) => {
@@ -97,11 +93,12 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     const othersReady = callOf(options)?.ready();
     if (!mayJoin(call, encoded, options)) return single.send(encoded, options);
     if (othersReady !== undefined) await othersReady;
-    return takePart(joining, joinerFor(encoded, options), { encoded, options, size: joinedSizeOf(call) });
+    const sized = { encoded, options, size: joinedSizeOf(call) };
+    return takePart(joining, joinerFor(sized), sized);
   };
 }
 
-async function takePart({ session, shares }: Joining, join: Join, call: Pick<Member, "encoded" | "options" | "size">) {
+async function takePart({ session, shares }: Joining, join: Join, call: Call) {
   const { encoded, options } = call;
   const { signal, codes } = options;
   if (signal?.aborted === true) return ABORTED;

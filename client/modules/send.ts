@@ -13,7 +13,7 @@ import type { Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { isUnsigned } from "../operations.ts";
 import { createWake, type SendAsIs, UNSHOWN_ADVICE, type Wake, withRevivalAdvice } from "../rent/waking.ts";
-import { createSendQueue } from "../send_queue.ts";
+import { createSendQueue, IN_FLIGHT_MAX } from "../send_queue.ts";
 import { createSender, type Draft, EXPIRES_AFTER, type Followed, type Following, followSigned, type Sender } from "../sender.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, ResumeOptions, TransactionOptions, WaitOptions } from "./interface.ts";
@@ -40,8 +40,6 @@ export interface Transactions {
   use(api: ModuleApi): void;
 }
 
-/** Well below what nonces.ts reserves ahead. Further transactions wait their turn, since they could get a nonce that is taken. */
-const IN_FLIGHT_MAX = 64;
 /** CL22: priority transactions have turns of their own, since a busy node may keep all others waiting. */
 const PRIORITY_IN_FLIGHT_MAX = 32;
 /** CL43: the share of a request's deadline for which the call after a failed transaction waits for another node. */

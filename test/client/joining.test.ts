@@ -4,6 +4,7 @@ import { setImmediate as turnEnd } from "node:timers/promises";
 import t from "tap";
 import { createJoiner } from "../../client/joiner.ts";
 import { canShare, createCallJoiner, isJoining, joinedSizeOf, sizeClassOf, statusOfPart } from "../../client/joining.ts";
+import { createJoinedCalls } from "../../client/modules/joined.ts";
 import { linked, pend, transfer } from "../../client/operations.ts";
 import { cancelOrder, placeOrder } from "../../exchange/client/market_operations.ts";
 import { gasSlot, PART_SLOT, PART_WEIGHT } from "../../types/fees/work.ts";
@@ -59,6 +60,35 @@ t.test("CL67: a result ends the wait, and nothing passes the bound on what is un
   await turnEnd();
   await turnEnd();
   t.strictSame(names().slice(2), [["c", "d"]]);
+});
+
+t.test("CL67, CL25: a steady stream of calls fills the transaction that waits for a turn, and orders pass", async (t) => {
+  let nowMs = 0;
+  t.capture(performance, "now", () => (nowMs += 100));
+  const cases = [
+    { slots: [LONG], turns: 8 },
+    { slots: [PAY], turns: 64 },
+  ];
+  for (const [{ slots, turns }, sealed] of cases.flatMap((each) => [true, false].map((isSealed) => [each, isSealed]))) {
+    const sent = [];
+    const send = ({ parts }) => new Promise((end) => sent.push({ count: parts.length, end }));
+    const single = { send, chainHasParts: () => true, chainCanSeal: () => true };
+    const sendJoined = createJoinedCalls({ session: { options: {} }, single });
+    const call = (own) => void sendJoined({ slots: own, parts: [{ api: {}, first: 0 }] }, { sealed });
+    for (let tick = 0; tick < turns + 5; tick++) {
+      for (const own of [slots, slots]) call(own);
+      await turnEnd();
+    }
+    t.equal(sent.length, turns);
+    call([ORDER]);
+    await turnEnd();
+    sent[0].end({ type: "executed" });
+    for (let turn = 0; turn < 2; turn++) await turnEnd();
+    t.strictSame(
+      sent.slice(turns).map(({ count }) => count),
+      [1, 10],
+    );
+  }
 });
 
 t.test("CL67: a transaction has at most 63 slots, and a group is never parted", async (t) => {
