@@ -23,6 +23,9 @@ interface Round {
 }
 
 const RETRY_MS = 50;
+/** How long a proven read waits for its transaction alone. One that the account cannot pay for is refused until the deadline. */
+const TRANSACTION_FIRST_MS = 2_000;
+const NEEDS_ACCOUNT = "A barrier needs an `account`, unless the node is an active validator of a chain at revision 5.";
 
 /** A transfer of nothing, which fails as `amountZero`. Its payee is random, since a node could otherwise lead the client to sign the bytes
  *  of an earlier transaction, and show that one's receipt (CL20). */
@@ -64,20 +67,40 @@ export function createBarrier(options: BarrierOptions): Barrier {
     });
 }
 
-/** Asks the program's own node first. Without an account there is no other way, so the node is asked until the deadline. */
+/** Asks the program's own node until the deadline. A client with an account also sends the transaction once the node has failed to give a
+ *  height. That is only a second chance, so its failure counts only if the node offers no barriers. */
 export function withOwnNode({ ownNode, signer, options }: Session, byTransaction: Barrier): Barrier {
   if (ownNode === undefined) return byTransaction;
-  return async (signal = new AbortController().signal) => {
-    for (const endMs = performance.now() + options.deadlineMs; ; await pause(RETRY_MS, signal)) {
-      // A new request would begin a new round, which a node that lags would miss again.
-      const waitMs = signer === undefined ? Math.max(0, endMs - performance.now()) : undefined;
-      const outcome = (await ownNode.ask(OWN_BARRIER, waitMs, signal)) as BarrierOutcome | undefined;
-      if (typeof outcome === "number") return { ok: true, height: outcome };
-      if (signal.aborted) return unanswered({ type: "aborted" });
-      if (signer !== undefined) return byTransaction(signal);
-      if (outcome === "notOffered")
-        return fail("noAccount", "A barrier needs an `account`, unless the node is an active validator of a chain at revision 5.");
-      if (performance.now() >= endMs) return fail("behind", "Too few validators have confirmed that the node has every final block.");
+  return async (given, read) => {
+    const endMs = performance.now() + options.deadlineMs;
+    const ending = new AbortController();
+    const signal = given === undefined ? ending.signal : AbortSignal.any([given, ending.signal]);
+    let sending: Promise<BarrierResult> | undefined;
+    function send(): Promise<BarrierResult> {
+      sending ??= byTransaction(signal).then((result) => {
+        if (result.ok) ending.abort();
+        return result;
+      });
+      return sending;
+    }
+    try {
+      // A proof needs a later block, which a transaction brings sooner than an idle chain's heartbeat.
+      if (signer !== undefined && read !== undefined && read.isUnproven !== true)
+        await Promise.race([send(), pause(TRANSACTION_FIRST_MS, signal)]);
+      for (; !signal.aborted; await pause(RETRY_MS, signal)) {
+        // Undefined lets the node decide when it is late. Each request begins a new round, which a node that lags would miss again.
+        const waitMs = signer !== undefined && sending === undefined ? undefined : Math.max(0, endMs - performance.now());
+        const outcome = (await ownNode.ask(OWN_BARRIER, waitMs, signal)) as BarrierOutcome | undefined;
+        if (typeof outcome === "number") return { ok: true, height: outcome };
+        const sent = signer === undefined ? undefined : send();
+        if (outcome === "notOffered") return (await sent) ?? fail("noAccount", NEEDS_ACCOUNT);
+        if (performance.now() < endMs) continue;
+        await sent;
+        if (!signal.aborted) return fail("behind", "Too few validators have confirmed that the node has every final block.");
+      }
+      return ending.signal.aborted ? await send() : unanswered({ type: "aborted" });
+    } finally {
+      if (sending !== undefined) ending.abort();
     }
   };
 }

@@ -106,9 +106,7 @@ export function createClientWith(
   adapt: (methods: Omit<Client, "use">) => Omit<Client, "use">,
   ownNode?: OwnNode,
 ): Client {
-  // A proof needs a later block, which a transaction brings sooner than an idle chain's heartbeat (CL76).
-  const beforeRead: Barrier = (signal, read) =>
-    (session.signer === undefined || read?.isUnproven === true ? barrier : byTransaction)(signal);
+  const beforeRead: Barrier = (signal, read) => barrier(signal, read);
   const session: Session = { ...createSession(options, beforeRead), ownNode };
   const transactions = createTransactions(session);
   const byTransaction = createBarrier({ send: transactions.send, deadlineMs: session.options.deadlineMs });

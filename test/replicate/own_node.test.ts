@@ -117,6 +117,18 @@ for (const threads of [0, 1]) {
       }
     });
 
+    await t.test("CL76: an account that cannot pay fails no barrier and no read that the node can serve", async (t) => {
+      const options = { url: node.url, chainId: node.chainId, checkpoint: "genesis", deadlineMs: 100_000, account: "5a".repeat(32) };
+      const late = Promise.withResolvers();
+      const outcomes = ["noQuorum", undefined, late.promise];
+      // The node responds only once the transaction has been drafted in vain.
+      const noting = (url, init) => fetch(url, init).finally(() => url.includes("/accounts/") && setTimeout(late.resolve, 200, 7));
+      t.equal(await createNodeClient({ ...options, fetch: noting }, { ask: async () => outcomes.shift() }).barrier(), 7);
+      const client = createNodeClient(options, channelOf()).use(namespace);
+      t.match(await client.namespace.show("read", { linearizable: true }), { count: 1 });
+      await t.rejects(createNodeClient(options, { ask: async () => "notOffered" }).barrier(), { reason: "unknownSender" });
+    });
+
     await t.test("EN6, SM2: a replica waits through a restart of its node, and applies each entry once", async (t) => {
       const replica = open(t, "restart");
       await replica.submit("a");
