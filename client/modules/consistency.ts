@@ -2,6 +2,7 @@
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { Height } from "../../types/ids.ts";
+import { meantHint } from "../../types/near.ts";
 import type { NodeLightClient, Proven } from "../light_client.ts";
 import { type Failure, fail } from "./failures.ts";
 import type { ProvenReadOptions, ReadOptions } from "./interface.ts";
@@ -21,6 +22,8 @@ interface Claim {
 /** A node that is still current so long after a block was reported has that block, if it exists. */
 const CLAIM_MS = 5_000;
 const NO_CLAIM: Claim = { height: 0, atMs: 0 };
+/** Most reads have only these, and need no search for a similar name. */
+const OTHER_OPTIONS = ["signal", "urgent", "isUnproven"];
 
 /** What a client has written and read. */
 export class SeenHeights {
@@ -70,12 +73,23 @@ export interface Reading {
   readonly light: NodeLightClient;
 }
 
+/** A read that ignored such a key would silently promise less. Other keys pass, since programs give one object to calls and reads alike. */
+export function findMisspelling(options: object, names: readonly string[]): Failure | undefined {
+  for (const key of Object.keys(options)) {
+    const hint = names.includes(key) || OTHER_OPTIONS.includes(key) ? "" : meantHint(key, names);
+    if (hint !== "") return fail("badInput", `There is no option "${key}"${hint}.`);
+  }
+  return undefined;
+}
+
 export async function readCurrent<Success extends { readonly ok: true }>(
   session: Parameters<typeof askCurrent>[0] & { readonly seen: SeenHeights; readonly barrier: Barrier },
   options: ProvenReadOptions & { readonly isUnproven?: boolean },
   question: (node: Node, reading: Reading) => Promise<Success | Failure>,
 ): Promise<Success | Failure> {
   const [{ seen }, { signal }] = [session, options];
+  const misspelling = findMisspelling(options, ["linearizable", "minHeight"]);
+  if (misspelling !== undefined) return misspelling;
   const bounds = seen.boundsFor(options);
   const { linearizable = false } = options;
   if (typeof linearizable !== "boolean") return fail("badInput", "`linearizable` must be true or false.");

@@ -20,7 +20,7 @@ import type { NodeLightClient } from "../light_client.ts";
 import type { CallRoute } from "../route_caller.ts";
 import { createRpc, type Rpc, type RpcOptions } from "../rpc.ts";
 import type { Member } from "./activation.ts";
-import { readCurrent } from "./consistency.ts";
+import { findMisspelling, readCurrent } from "./consistency.ts";
 import { orThrow } from "./errors.ts";
 import { type Failure, fail, unanswered } from "./failures.ts";
 import type { EventMethod, EventPage, ProofResult, QueryMethod, QueryOptions, ReadOptions, ReadResult, TableClient } from "./interface.ts";
@@ -131,7 +131,8 @@ export function createQueryMethod(api: ModuleApi, query: QueryApi, read: Read): 
   const layout = createLayout(query.name, query.number, query.input);
   async function ask(input: Values, options: QueryOptions = {}): Promise<ReadResult<Values | undefined>> {
     const { prove = false } = options;
-    const failure = typeof prove === "boolean" ? checkInput(layout, input) : fail("badInput", "`prove` must be true or false.");
+    if (typeof prove !== "boolean") return fail("badInput", "`prove` must be true or false.");
+    const failure = findMisspelling(options, ["prove"]) ?? checkInput(layout, input);
     if (failure !== undefined) return failure;
     if (!prove)
       return read({ ...options, isUnproven: true }, async ({ call }, signal) =>

@@ -38,6 +38,23 @@ t.test("CL15: an operation is final when it returns, and the next read and proof
     t.hasStrict(await absent, { ok: true, value: undefined });
 });
 
+t.test("CL15: a read refuses a misspelt option that it would be weaker without, and ignores those of a transaction", async (t) => {
+  const key = { item: "a/b c" };
+  const reads = [
+    (options) => shop.offers.get(key, options),
+    (options) => shop.offers.prove(key, options),
+    (options) => shop.offers.list({}, options),
+    (options) => shop.total({ ...key, times: 1 }, options),
+    (options) => client.read((rpc) => rpc.status(), options).catch((error) => error),
+  ];
+  for (const read of reads) {
+    t.match(await read({ linearisable: true }), { reason: "badInput", advice: /did you mean "linearizable"/ });
+    t.match(await read({ minheight: 1 }), { reason: "badInput", advice: /did you mean "minHeight"/ });
+    t.equal((await read({ sealed: false, prove: false, minHeight: 1 })).reason, undefined);
+  }
+  t.match(await shop.total({ ...key, times: 1 }, { proven: true }), { reason: "badInput", advice: /did you mean "prove"/ });
+});
+
 t.test("a declared error comes with its name and advice, in the result and in the node's responses", async (t) => {
   for (const sealed of [false, true]) {
     const result = await shop.offer(offerOf("a/b c"), { sealed });
