@@ -19,6 +19,6 @@ export const barrierRoute = defineRoute({
   response: t.object({ height }),
   errors: {
     notOffered: "the node is no active validator, or the chain's revision is below 5",
-    noQuorum: "within 2 s, too few validators have named heights that the node has executed",
+    noQuorum: "within 2 s and four round trips between the validators, too few validators have named heights that the node has executed",
   },
 });
