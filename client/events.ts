@@ -42,7 +42,7 @@ export type ChainEvent =
   /** The last event of its height. */
   | Streamed<"block">
   /** `index` is the position in its block. `code` is 0 if all operations have succeeded, also those for other accounts. `isPaid` says
-   *  whether a transfer to the stream's `account` has. */
+   *  whether all transfers to the stream's `account` have. */
   | (Streamed<"receipt"> & { readonly codeName: string })
   /** An encoded header and its commit or fast certificate, for `verify` of a light client. */
   | Streamed<"finality">

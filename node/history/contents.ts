@@ -139,13 +139,13 @@ export function readAccounts(content: TransactionContent, apis: readonly ModuleA
   }
 }
 
-/** For each payee of a transfer, whether one of its transfers has succeeded. `codes` has one for each slot, or none if nothing ran. */
+/** For each payee of a transfer, whether all its transfers have succeeded. `codes` has one for each slot, or none if nothing ran. */
 export function payeesOf({ operations }: TransactionContent, codes: readonly number[]): ReadonlyMap<AccountId, boolean> {
   const payees = new Map<AccountId, boolean>();
   for (let at = 0; operations !== undefined && at < operations.length; at += OPERATION_BYTES) {
     if (operations[at] !== OPERATION_KINDS.transfer) continue;
     const payee = accountAt(operations, at + ACCOUNT_AT);
-    payees.set(payee, payees.get(payee) === true || codes[at / OPERATION_BYTES] === OPERATION_CODES.ok);
+    payees.set(payee, payees.get(payee) !== false && codes[at / OPERATION_BYTES] === OPERATION_CODES.ok);
   }
   return payees;
 }

@@ -83,6 +83,18 @@ t.test("CL69: a payee is shown its own result, in its events and its history", a
   t.match(transactions[0], { hash: paid.hash, operations: { length: 1, 0: { codeName: "ok", amount: 1n } } });
 });
 
+t.test("CL69: `isPaid` is false if one of the payee's transfers has failed, in either order", async (t) => {
+  const client = clientOf();
+  for (const failing of [0, 1]) {
+    const receipts = await times(2, (at) => client.pay({ to: bob.id, amount: at === failing ? 10n ** 30n : 1n }).catch((error) => error));
+    const { hash, height } = receipts[1 - failing];
+    for await (const event of client.watch({ account: bob.id, types: ["receipt"], from: height })) {
+      t.match(event, { hash, isPaid: false });
+      break;
+    }
+  }
+});
+
 t.test("CL66: `join: false`, `joinOrders: false`, `onSigned` and a fixed fee give a call its own transaction", async (t) => {
   const cases = [
     [{ join: false }, {}],

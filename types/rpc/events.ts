@@ -65,7 +65,7 @@ export const chainEvent = t.union(
     code: result.code,
     operationCodes: result.operationCodes,
     codeName: result.codeName,
-    isPaid: t.optional(t.bool).describe("if the transaction has transfers to the stream's `account`: whether one has succeeded"),
+    isPaid: t.optional(t.bool).describe("if the transaction has transfers to the stream's `account`: whether all of them have succeeded"),
   }),
   t.object({ type: t.literal("finality"), height, blockHash, header: encodedHeader, certificate: encodedCertificate }),
 );
