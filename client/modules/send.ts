@@ -125,7 +125,7 @@ function createSingleSender(session: Session) {
     const followed = await followSigned(signed.transaction, {
       ...overNodes(session, options),
       draft,
-      isStored: options.onSigned !== undefined,
+      isStored: options.isStored ?? options.onSigned !== undefined,
       async sign() {
         const next = await sign(draft, options);
         if (!next.ok) return undefined;
@@ -138,8 +138,10 @@ function createSingleSender(session: Session) {
         for (const sender of senders.values()) sender.forgetKey();
       },
     });
-    sentWith.set(followed.transaction, { ...how, earlier: followed.earlier, isRejected: isRejection(followed) });
-    options.onFollowed?.(followed.transaction);
+    // CL69: a call that has left may hold this object, and must not take the result of a later version, which lacks its operations.
+    const last = (options.withdrawn?.size ?? 0) > 0 ? { ...followed.transaction } : followed.transaction;
+    sentWith.set(last, { ...how, earlier: followed.earlier, isRejected: isRejection(followed) });
+    options.onFollowed?.(last);
     // CL26: the sender now reads its nonces, so this does not repeat.
     if (followed.mayRedraft) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
     const result = await resultOf(session, followed, { ...how, signal, order: options.order, onReported: options.onReported });

@@ -5,12 +5,12 @@ import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Joinable } from "../joiner.ts";
 import { hasModules, hasOrder, type Part } from "../joining.ts";
 import type { PreparedTransaction } from "../open.ts";
-import type { DraftOptions } from "../sender.ts";
+import type { DraftOptions, Following } from "../sender.ts";
 import { unanswered } from "./failures.ts";
 import type { OperationResult, TransactionOptions } from "./interface.ts";
 import type { EncodedOperations } from "./transactions.ts";
 
-export type SendingOptions = TransactionOptions & Pick<DraftOptions, "canPart" | "withdrawn">;
+export type SendingOptions = TransactionOptions & Pick<DraftOptions, "canPart" | "withdrawn"> & Pick<Following, "isStored">;
 export type SendSingle = (encoded: EncodedOperations, options: SendingOptions) => Promise<OperationResult>;
 
 export interface Member extends Joinable {
@@ -77,6 +77,7 @@ function sharedOptionsOf(members: readonly Member[]): SendingOptions {
     prove: given.some(({ prove }) => prove !== false),
     spareSlots: spare.length === 0 ? undefined : spare.reduce((sum, count) => sum + count),
     onSigned: given.some(({ join, signal }) => join || signal) ? createSignedHandler(members, withdrawn) : undefined,
+    isStored: given.some(({ onSigned }) => onSigned !== undefined),
     withdrawn,
     onFollowed(whole) {
       for (const member of members) member.whole = whole;

@@ -5,6 +5,7 @@ import { envelopeOf } from "../../../client/follow.ts";
 import { cancelOrder, createClient, createLightClient, createRpc, createTrader, placeOrder } from "../../../client/index.ts";
 import { createFloorCache } from "../../../client/sealing_terms.ts";
 import { createSender } from "../../../client/sender.ts";
+import { hashTransaction } from "../../../crypto/hashes.ts";
 import { libraryErrorOf } from "../../../exchange/integrations/ccxt/errors.ts";
 import { failureOfTrade } from "../../../exchange/modules/markets/commands/raw_text.ts";
 import { until } from "../../../test/support/local_nodes.ts";
@@ -92,6 +93,42 @@ t.test("CL49: after any refusal there is no second envelope, and each front end 
     .client.pay({ ...PAYMENT, sealed: false })
     .catch((each) => each);
   t.same([open.mayBePublic, /public/.test(open.message)], [false, false]);
+});
+
+/** A node that accepts the first transaction, loses it, and refuses all repetitions as too low. `respond` gets all other requests. */
+function dropping(respond = () => undefined) {
+  const hashes = [];
+  const { client } = behind((url, init) => {
+    if (init.method !== "POST") return respond(url, hashes);
+    const hash = hashTransaction(init.body);
+    if (hashes.includes(hash)) return refusing("feeTooLow")(url, init);
+    return hashes.push(hash) === 1 ? Response.json({ hash, status: "accepted" }, { status: 202 }) : undefined;
+  });
+  return { hashes, pay: (more) => client.pay({ ...PAYMENT, sealed: false, prove: false, ...more }).catch((error) => error) };
+}
+
+t.test("FE17, CL69: joined calls are raised although one has a signal, but not if one stores the bytes", async (t) => {
+  const { pay, hashes } = dropping();
+  const receipts = await Promise.all([pay({ signal: new AbortController().signal }), pay()]);
+  for (const receipt of receipts) t.match(receipt, { ok: true, hash: hashes[1] });
+  const stored = dropping();
+  const errors = await Promise.all([stored.pay({ join: {}, onSigned() {} }), stored.pay()]);
+  t.match([errors, stored.hashes.length], [[{ reason: "feeTooLow" }, { reason: "feeTooLow" }], 1]);
+});
+
+t.test("CL69: a call that has left never takes the result of the raised version, even if a node has confused the two", async (t) => {
+  const stopping = new AbortController();
+  let isConfused = true;
+  const { pay } = dropping(async (url, [first, raised]) => {
+    if (first !== undefined) stopping.abort();
+    if (!isConfused || raised === undefined) return undefined;
+    if (url.includes(raised)) return Response.json({ hash: raised, status: "unknown" });
+    return url.includes(first) ? Response.json({ ...(await (await fetch(url.replace(first, raised))).json()), hash: first }) : undefined;
+  });
+  const [left, stayed] = await Promise.all([pay({ signal: stopping.signal }), pay()]);
+  t.match([left, stayed], [{ reason: "aborted" }, { ok: true }]);
+  isConfused = false;
+  await t.rejects(left.retry({ prove: false }), { type: "unfinished" });
 });
 
 t.test("CL17, CL50: an order that its caller repeats after a refusal has the nonce of the first", async (t) => {
