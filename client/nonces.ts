@@ -17,8 +17,10 @@ export interface NonceWindow {
 const HANDED_MS = 10_000;
 /** A signed transaction may be in flight for as long as somebody follows it. */
 const SIGNED_MS = 600_000;
+/** L3: a transaction can run only while no nonce that is so much higher has run. */
+export const NONCE_WINDOW = 256;
 /** Half of the chain's window. A sender can fill all of it, since its account query and `takeNonce` each add this many (CL46). */
-const AHEAD_MAX = 128;
+const AHEAD_MAX = NONCE_WINDOW / 2;
 /** The most nonces that are skipped while a transaction has no result. With `SPAN_MAX` it stays within `AHEAD_MAX`. */
 const SKIPPED_MAX = 16;
 const ACCOUNTS_MAX = 4_096;

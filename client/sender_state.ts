@@ -37,8 +37,9 @@ export interface SenderState {
   recall(asset: number): Promise<Answer<Seen>>;
   /** CL65: `recall`, but after a pause it asks for the account, since another program with the same key may have had its turn. */
   recallIfBusy(asset: number): Promise<Answer<Seen>>;
-  /** Reserves a nonce. Undefined if a remembered account no longer says which is free. `maySkip`: as by `skipNonces`. */
-  takeNonce(seen: Seen, how: { readonly firstNonce: number; readonly maySkip: boolean }): number | undefined;
+  /** Reserves a nonce. Undefined if a remembered account no longer says which is free. `skips`: when `skipNonces` applies.
+   *  "ifContested" is for a nonce that another program may take as well, since it is counted or the key is known to be shared. */
+  takeNonce(seen: Seen, how: { readonly firstNonce: number; readonly skips: "always" | "ifContested" | "never" }): number | undefined;
   /** CL65: takes an amount from the remembered balance. Call the result when the transaction has ended, so that later reads include it. */
   spend(amount: bigint): () => void;
   /** Call with the height of any block that a node has just reported as final. */
@@ -170,7 +171,7 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" |
       if (performance.now() - activeMs >= PAUSE_MS) own.value = undefined;
       return state.recall(asset);
     },
-    takeNonce({ own: { nonces }, isRemembered }, { firstNonce, maySkip }) {
+    takeNonce({ own: { nonces }, isRemembered }, { firstNonce, skips }) {
       const shown = nonces ?? { base: firstNonce, used: [] };
       const base = lastRan().nonce + 1;
       const window = base > (shown.used.at(-1) ?? shown.base - 1) + 1 ? { base, used: [] } : shown;
@@ -178,6 +179,7 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" |
       const isShared = !isRemembered && lastNonce >= 0 && usedNonce > lastNonce && !isReserved(account, usedNonce);
       if (isShared) sharedUntilMs = performance.now() + SHARED_MS;
       const next = isRemembered ? takeNonceAfter(account, { last: lastNonce, used: usedNonce }) : takeNonce(account, window);
+      const maySkip = skips === "always" || (skips === "ifContested" && (isRemembered || performance.now() < sharedUntilMs));
       const nonce = maySkip && next !== undefined ? skipNonces(account, next) : next;
       lastNonce = nonce ?? lastNonce;
       return nonce;

@@ -4,12 +4,14 @@
 import "./codecs.ts";
 
 import { hashTransaction } from "../crypto/hashes.ts";
+import { createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { AccountId, TransactionHash } from "../types/ids.ts";
 import { sealedEnvelopeCodec } from "../types/sealing/envelope.ts";
 import { TRANSACTION_CODES } from "../types/transactions/result_codes.ts";
 import { signedTransactionCodec } from "../types/transactions/transaction.ts";
 import type { FollowResult } from "./follow.ts";
 import type { LightClient } from "./light_client.ts";
+import { NONCE_WINDOW } from "./nonces.ts";
 import type { Rpc } from "./rpc.ts";
 
 export interface NonceQuery {
@@ -26,7 +28,9 @@ export interface NonceQuery {
 
 const NONCE_TAKEN: readonly unknown[] = ["nonceConflict", "nonceReplayed", "nonceTooOld"];
 /** The other transaction must be executed, indexed and certified, which on an idle chain takes a heartbeat. */
-const SEARCH = { withinMs: 5_000, pauseMs: 100, pageCount: 100, readsMax: 256 } as const;
+const SEARCH = { withinMs: 5_000, pauseMs: 100, pageCount: 100, readsAtOnce: 8 } as const;
+/** The key and nonce of transactions that were read, so that a retry goes on where the last search ended. Their hash vouches for them. */
+const signedWith = createBoundedMap<TransactionHash, { readonly key: AccountId; readonly nonce: number }>(8_192);
 
 /** L4: a receipt with such a code has used its nonce. */
 export const hasRun = (code: number | undefined): boolean => code === TRANSACTION_CODES.ok || code === TRANSACTION_CODES.operationsFailed;
@@ -43,22 +47,16 @@ export const isNonceTaken = async (query: NonceQuery): Promise<boolean> => (awai
 
 /** The proven height of the block in which a transaction that is not among `own` has used the nonce. */
 export async function findNonceUse(query: NonceQuery): Promise<number | undefined> {
-  const { rpc, light, sender, signal } = query;
+  const { light, signal } = query;
   const endMs = performance.now() + SEARCH.withinMs;
   const isOver = (): boolean => performance.now() >= endMs || signal?.aborted === true;
-  const read = new Set<TransactionHash>();
+  const asked = new Set<TransactionHash>();
   let other: TransactionHash | undefined;
-  while (!isOver()) {
-    if (other === undefined) {
-      const page = await rpc.history({ account: sender, count: SEARCH.pageCount }, { signal });
-      if (!page.ok) return undefined;
-      for (const { hash, sender: from, code } of page.value.transactions) {
-        if (other !== undefined || read.size === SEARCH.readsMax || isOver()) break;
-        if (from !== sender || !hasRun(code) || read.has(hash)) continue;
-        read.add(hash);
-        if (await hasNonce(hash, query)) other = hash;
-      }
-    }
+  // Each round begins with the newest page, where the transaction may just have appeared, and goes twice as far back.
+  for (let pagesMax = 1; !isOver(); pagesMax *= 2) {
+    const found = other ?? (await searchHistory(query, { pagesMax, asked, isOver }));
+    if (found === "noHistory") return undefined;
+    other = found;
     const receipt = other === undefined ? undefined : await light.receipt(other);
     if (receipt?.ok === true) return hasRun(receipt.value.codes?.code) ? receipt.value.height : undefined;
     if (receipt !== undefined && receipt.reason !== "notCertified" && receipt.reason !== "notFinal") return undefined;
@@ -67,10 +65,41 @@ export async function findNonceUse(query: NonceQuery): Promise<number | undefine
   return undefined;
 }
 
-async function hasNonce(hash: TransactionHash, { rpc, sender, key = sender, nonce, own, signal }: NonceQuery): Promise<boolean> {
-  const shown = own.includes(hash) ? undefined : await rpc.transactionBytes(hash, { signal });
-  if (shown?.ok !== true || hashTransaction(shown.value) !== hash) return false;
+async function searchHistory(
+  query: NonceQuery,
+  { pagesMax, asked, isOver }: { readonly pagesMax: number; readonly asked: Set<TransactionHash>; isOver(): boolean },
+): Promise<TransactionHash | "noHistory" | undefined> {
+  const { rpc, sender, key = sender, nonce, own, signal } = query;
+  let before: string | undefined;
+  for (let pages = 0; pages < pagesMax && !isOver(); pages++) {
+    const page = await rpc.history({ account: sender, before, count: SEARCH.pageCount }, { signal });
+    if (!page.ok) return pages === 0 ? "noHistory" : undefined;
+    const hashes = page.value.transactions.flatMap(({ hash, sender: from, code }) =>
+      from === sender && hasRun(code) && !own.includes(hash) ? [hash] : [],
+    );
+    for (let at = 0; at < hashes.length && !isOver(); at += SEARCH.readsAtOnce) {
+      const some = hashes.slice(at, at + SEARCH.readsAtOnce);
+      const unread = some.filter((hash) => !signedWith.has(hash) && !asked.has(hash));
+      for (const hash of unread) asked.add(hash);
+      await Promise.all(unread.map((hash) => readNonce(hash, query)));
+      for (const hash of some) {
+        const signed = signedWith.get(hash);
+        if (signed?.key !== key) continue;
+        if (signed.nonce === nonce) return hash;
+        // L3: the window had not reached the nonce yet, so no older transaction has it.
+        if (signed.nonce <= nonce - NONCE_WINDOW) return undefined;
+      }
+    }
+    before = page.value.next;
+    if (before === undefined) break;
+  }
+  return undefined;
+}
+
+async function readNonce(hash: TransactionHash, { rpc, signal }: NonceQuery): Promise<void> {
+  const shown = await rpc.transactionBytes(hash, { signal });
+  if (!shown.ok || hashTransaction(shown.value) !== hash) return;
   const [open, sealed] = [signedTransactionCodec.decode(shown.value), sealedEnvelopeCodec.decode(shown.value)];
   const fields = open.ok ? open.value.payload : sealed.ok ? sealed.value : undefined;
-  return fields?.sender === key && fields.nonce === nonce;
+  if (fields !== undefined) signedWith.set(hash, { key: fields.sender, nonce: fields.nonce });
 }
