@@ -34,10 +34,10 @@ export const REVISION_5_CHANGES = {
     modules: ["members"],
     without: "A validator and its bond are lost for good if its owner hands them to a mistyped account.",
   },
-  lastingVotes: {
+  recordedVotes: {
     revision: 5,
     modules: ["members"],
-    without: "A validator can drop the votes to expel it, again and again, by leaving the set for one epoch.",
+    without: "An expelled validator still votes, an expelled newcomer can get in later, and a validator can drop the votes against it.",
   },
   checkedPages: {
     revision: 5,

@@ -22,6 +22,7 @@ import {
   removeWriterSlots,
   sendOperations,
   sendRequest,
+  votersIn,
 } from "../../command/sdk/consortium.ts";
 import { warn } from "../../command/sdk/outcome.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
@@ -141,8 +142,8 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
     examples: ["consortium members --config acme/config.json"],
     async run({ config, json }) {
       const listed = await fetchMembers({ node: nodeOf(await readConfig(config, warn)) });
-      const members = listed.members.map(({ member, owner, address, isSeated: isValidator, admitting, expelling }) => {
-        return { member, owner, address, isValidator, admitting, expelling };
+      const members = listed.members.map(({ member, owner, address, isSeated: isValidator, isAdmitted, admitting, expelling }) => {
+        return { member, owner, address, isValidator, isAdmitted, admitting, expelling };
       });
       print({ epoch: listed.epoch, members }, describeMembers(membersRoute.response.write(listed)) ?? "", { json });
     },
@@ -154,8 +155,9 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
     async run(input) {
       const member = await readMember(input);
       const candidate = readCandidate(fromHex((await readJsonFile(input.request, "request", requestSchema, warn)).request), member.chainId);
+      const voters = votersIn(await fetchMembers(member));
       await admit(member, candidate);
-      await printVotes(member, { id: candidate.id, side: "admitting" }, input);
+      await printVotes(member, { id: candidate.id, side: "admitting", voters }, input);
     },
   }),
   "consortium remove": command({
@@ -164,10 +166,11 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
     examples: ["consortium remove 3fa92c --config acme/config.json"],
     async run(input) {
       const member = await readMember(input);
-      const id = memberNamed(input.member, await fetchMembers(member));
+      const listed = await fetchMembers(member);
+      const id = memberNamed(input.member, listed);
       await requireQuorumWithout(id, member);
       await sendRequest(member, { type: "approve", member: id, isExpulsion: true });
-      await printVotes(member, { id, side: "expelling" }, input);
+      await printVotes(member, { id, side: "expelling", voters: votersIn(listed) }, input);
     },
   }),
   "consortium leave": command({
@@ -270,14 +273,14 @@ async function requireQuorumWithout(id: AccountId, member: MemberAccess): Promis
 
 async function printVotes(
   member: MemberAccess,
-  { id, side }: { readonly id: AccountId; readonly side: "admitting" | "expelling" },
+  { id, side, voters }: { readonly id: AccountId; readonly side: "admitting" | "expelling"; readonly voters: readonly AccountId[] },
   choice: JsonChoice,
 ) {
-  const { members, seats } = await fetchMembers(member);
-  const [about, needed] = [members.find((each) => each.member === id), Math.floor((2 * seats.length) / 3) + 1];
-  // The votes are dropped once the member's seat has changed.
-  const isDone = about === undefined || (side === "admitting" ? about.isSeated : about.expelling.length === 0);
-  const votes = isDone ? needed : about[side].filter((voter) => seats.some((seat) => seat.member === voter)).length;
+  const about = (await fetchMembers(member)).members.find((each) => each.member === id);
+  const needed = Math.floor((2 * voters.length) / 3) + 1;
+  // A removal drops the votes. A later vote against the same member finds nothing left to decide.
+  const isDone = about === undefined || (side === "admitting" ? about.isAdmitted : !about.isAdmitted && about.admitting.length === 0);
+  const votes = isDone ? needed : about[side].filter((voter) => voters.includes(voter as AccountId)).length;
   const what = side === "admitting" ? "to admit" : "to remove";
   print({ member: id, votes, needed }, `You have voted ${what} ${id}.\nIt has ${votes} of the ${needed} votes that are needed.`, choice);
 }

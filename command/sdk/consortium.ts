@@ -18,7 +18,7 @@ import {
   memberRequestSigningBytes,
   signedMemberRequestCodec,
 } from "../../types/members/member_request.ts";
-import { ANY_STORE } from "../../types/members/members.ts";
+import { ANY_STORE, isVoter } from "../../types/members/members.ts";
 import { membersRoute } from "../../types/members/routes.ts";
 import { consortium, NO_MONEY, writerConsentBytes } from "../../types/modules/consortium.ts";
 import type { Layout, Values } from "../../types/modules/declaration.ts";
@@ -99,6 +99,10 @@ async function hasSent(account: AccountId, member: MemberAccess): Promise<boolea
 export async function fetchMembers(member: Pick<MemberAccess, "node">) {
   return answered(await createRouteCaller({ baseUrl: baseUrlOf(member.node), deadlineMs: REQUEST_DEADLINE_MS })(membersRoute, {}), member);
 }
+
+/** E14: the members whose votes count. */
+export const votersIn = ({ members }: Awaited<ReturnType<typeof fetchMembers>>): readonly AccountId[] =>
+  members.flatMap((each) => (isVoter({ ...each, isAdmitted: each.isAdmitted === true }, { isConsortium: true }) ? (each.member as AccountId) : []));
 
 export async function sendRequest(member: MemberAccess, operation: MemberOperation): Promise<void> {
   await submit(member, signRequest(member.account, { ...(await envelopeOf(member)), operation }));

@@ -113,6 +113,7 @@ function memberJson(member: Member) {
     key: keys.ed25519PublicKey,
     store,
     isSeated,
+    isAdmitted: member.isAdmitted,
     requestedMs,
     leavingMs: when(member.leavingMs),
     admitting: member.admitting.map((vote) => vote.member),

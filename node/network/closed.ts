@@ -3,8 +3,8 @@
 import { isConsortium } from "../../crypto/planned_consortium.ts";
 import type { ClosedOptions } from "../../p2p/options.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { AdmissionVote, Member } from "../../types/members/members.ts";
-import { isQuorum, type ValidatorSet } from "../../types/votes/validator_set.ts";
+import type { Member } from "../../types/members/members.ts";
+import type { ValidatorSet } from "../../types/votes/validator_set.ts";
 import type { NodeConfig } from "../config/config.ts";
 import type { Machine } from "../machine/machine.ts";
 
@@ -13,8 +13,6 @@ type Chain = Pick<Genesis, "application" | "private">;
 
 interface Known extends Pick<NodeConfig, "peers"> {
   readonly members: readonly Member[];
-  /** The time of the last final block. */
-  readonly nowMs: number;
   readonly genesis: Genesis;
 }
 
@@ -37,7 +35,6 @@ export function closedOptionsOf(
       isMember: (peer) =>
         isOfMember(peer, {
           members: application.query("candidates").all,
-          nowMs: replica.status.blockTimeMs ?? 0,
           genesis: identity.genesis,
           peers: config.peers,
         }),
@@ -56,18 +53,14 @@ export function closedOptionsOf(
  *  first address is in the configuration, and any other one on the chain. */
 export function isOfMember(
   peer: { readonly id: string; readonly key: string | undefined },
-  { members, nowMs, genesis, peers }: Known,
+  { members, genesis, peers }: Known,
 ): boolean {
-  const voiceMs = genesis.members?.voiceMs ?? 0;
-  const seated = members.filter(({ isSeated }) => isSeated).map(({ id }) => id);
-  const haveQuorum = (votes: readonly AdmissionVote[]): boolean =>
-    isQuorum(votes.filter(({ member, timeMs }) => seated.includes(member) && timeMs + voiceMs > nowMs).length, seated.length);
   const hasPeerId = (address: string): boolean => address.endsWith(`/p2p/${peer.id}`);
   const founder = peers.find(({ addresses }) => addresses.some(hasPeerId))?.validator;
   const founderId = founder === undefined ? undefined : genesis.validators[founder]?.ed25519PublicKey;
-  return members.some(({ id, keys, address, isAdmitted, admitting, expelling }) => {
+  return members.some(({ id, keys, address, isAdmitted }) => {
     const isFirstMachine = id === founderId && address === "" && keys.ed25519PublicKey === id;
     const isItsNode = keys.ed25519PublicKey === peer.key || hasPeerId(address) || isFirstMachine;
-    return isItsNode && (isAdmitted || haveQuorum(admitting)) && !haveQuorum(expelling);
+    return isItsNode && isAdmitted;
   });
 }

@@ -5,7 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { testnetAccount } from "../../client/testnet.ts";
 import { CommandFailure, usageFailure } from "../../command/failure.ts";
 import { accountOfKeys } from "../../command/sdk/account.ts";
-import { admit, candidateOf, fetchMembers, sendRequest } from "../../command/sdk/consortium.ts";
+import { admit, candidateOf, fetchMembers, sendRequest, votersIn } from "../../command/sdk/consortium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { readConfig } from "../../node/config/config.ts";
@@ -40,12 +40,13 @@ export async function changeMembers(
   const { id } = accountOfKeys(keys);
   const others = nodes.filter(({ account }) => account.id !== id);
   if (others[0] === undefined) throw usageFailure("no other member is up");
-  const { seats, members } = await fetchMembers(others[0]);
+  const listed = await fetchMembers(others[0]);
+  const { seats } = listed;
   const isSeated = (account: string, among = seats): boolean => among.some(({ member }) => member === account);
   if (isSeated(id) === (type === "admit")) throw usageFailure(`node ${validator} is ${isSeated(id) ? "a member already" : "no member"}`);
-  const needed = Math.floor((2 * seats.length) / 3) + 1;
-  const isExpelled = (account: string): boolean => members.some((each) => each.member === account && each.expelling.length >= needed);
-  const voters = others.filter(({ account }) => isSeated(account.id) && !isExpelled(account.id)).slice(0, needed);
+  const entitled = votersIn(listed);
+  const needed = Math.floor((2 * entitled.length) / 3) + 1;
+  const voters = others.filter(({ account }) => entitled.includes(account.id)).slice(0, needed);
   if (voters[0] === undefined || voters.length < needed)
     throw usageFailure(`${needed} other members must be up to vote, and ${voters.length} are`);
   const { listen } = await readConfig(join(files.directory, `v${validator}`, "config.json"), () => undefined);

@@ -76,7 +76,7 @@ export interface MemberKeys {
   readonly sealingPublicKey: Uint8Array;
 }
 
-/** An active validator's vote for or against a member (E14). */
+/** A vote for or against a member (E14). */
 export interface AdmissionVote {
   /** The member that cast the vote. */
   readonly member: AccountId;
@@ -92,7 +92,7 @@ export type SigningKeys = Pick<MemberKeys, "blsPublicKey" | "ed25519PublicKey">;
 export interface Standing {
   /** When the member was added to the table. */
   readonly sinceMs: number;
-  /** The member has been active and was not expelled, so it needs no admission votes to return (E14). */
+  /** The member is a founder or was voted in, and was not expelled since, so it needs no admission votes to become active (E14). */
   readonly isAdmitted: boolean;
   readonly bond: bigint;
   /** The voting weight that the bond gives, before the cap; 0 if it is not eligible, and 1 on chains without bonds (E14). */
@@ -125,6 +125,15 @@ export const FIRST_STANDING: Standing = {
 
 /** The member was slashed, and its owner has not applied again since (E22). */
 export const isBarred = ({ convictedMs, requestedMs }: Member): boolean => convictedMs > 0 && requestedMs <= convictedMs;
+
+type Admission = Pick<Member, "isAdmitted" | "isSeated"> & { readonly admitting: readonly unknown[] };
+
+/** E14: the member was voted in, and has not become active since. Until it does, it keeps the votes that admitted it. */
+export const isNewcomer = ({ isAdmitted, isSeated, admitting }: Admission): boolean => isAdmitted && !isSeated && admitting.length > 0;
+
+/** E14: whether the member votes on others. In a consortium it keeps that right while it is out of the validator set. */
+export const isVoter = (member: Admission, { isConsortium }: { readonly isConsortium: boolean }): boolean =>
+  member.isAdmitted && (member.isSeated || (isConsortium && !isNewcomer(member)));
 
 export interface Member extends Standing {
   /** The account that registered the member, which is its permanent id. */

@@ -22,6 +22,7 @@ const listedMember = t.object({
   key,
   store,
   isSeated: t.bool.describe("whether it is in the validator set"),
+  isAdmitted: t.optional(t.bool).describe("false for a candidate that lacks the votes, and for an expelled member"),
   requestedMs: wholeMs,
   leavingMs: time,
   admitting: t.list(member, LIST_MAX),

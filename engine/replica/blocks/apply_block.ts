@@ -201,8 +201,9 @@ export function applyToEpochs(
 }
 
 function epochBlockOf(application: ApplicationView, header: BlockHeader, answers: readonly SignedReadinessProof[]): EpochBlock {
-  const { answeredAbsence: isAnswerAwaited, lastingExpulsions: isExpulsionLasting } = application.query("changesAt", application.height);
-  return { header, answers, members: application.query("candidates").all, isAnswerAwaited, isExpulsionLasting };
+  const changes = application.query("changesAt", application.height);
+  const { answeredAbsence: isAnswerAwaited, lastingExpulsions: isExpulsionLasting, recordedVotes: areVotesRecorded } = changes;
+  return { header, answers, members: application.query("candidates").all, isAnswerAwaited, isExpulsionLasting, areVotesRecorded };
 }
 
 /** Positions of the sealed lane in execution order; under rules 1 that is block order. */

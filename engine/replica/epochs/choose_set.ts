@@ -31,6 +31,8 @@ export interface Choice {
   readonly answerWait?: { readonly height: number } | undefined;
   /** E14: an expulsion that the table has recorded holds after its votes have expired. */
   readonly isExpulsionLasting?: boolean | undefined;
+  /** E14: the table has recorded every decision, so no votes are counted here. */
+  readonly areVotesRecorded?: boolean | undefined;
   /** E43: only removes slashed members. */
   readonly isSlashedOnly?: boolean;
 }
@@ -111,9 +113,10 @@ interface Change {
 }
 
 function changesOf(choice: Choice): readonly Change[] {
-  const { present, members, nowMs, absent, parameters, isRequeuing, observed, answerWait, isExpulsionLasting } = choice;
+  const { present, members, nowMs, absent, parameters, isRequeuing, observed, answerWait, isExpulsionLasting, areVotesRecorded } = choice;
   const byMember = new Map(present.map((validator) => [memberBindingOf(validator).member, validator]));
   const quorum = (votes: readonly AdmissionVote[]): number | undefined => {
+    if (areVotesRecorded === true) return undefined;
     const counted = votes.filter(({ member, timeMs }) => byMember.has(member) && timeMs + parameters.voiceMs > nowMs);
     // E14: the time of the admission vote that completed more than two thirds.
     return counted.map(({ timeMs }) => timeMs).sort((left, right) => left - right)[Math.floor((2 * present.length) / 3)];

@@ -34,6 +34,8 @@ export interface EpochBlock {
   readonly isAnswerAwaited?: boolean;
   /** E14: the same for `lastingExpulsions`. */
   readonly isExpulsionLasting?: boolean;
+  /** E14: the same for `recordedVotes`. */
+  readonly areVotesRecorded?: boolean;
 }
 
 export interface EpochMachine {
@@ -197,7 +199,7 @@ export function createEpochMachine(options: {
 
   /** E1: selects the next validator set if a change is requested and due. */
   function selectSetIfDue(block: EpochBlock, observed: Readiness | undefined): void {
-    const { header, members, isAnswerAwaited, isExpulsionLasting } = block;
+    const { header, members, isAnswerAwaited, isExpulsionLasting, areVotesRecorded } = block;
     const { height, timeMs } = header;
     if (state.selection !== undefined || timeMs < state.retryMs) return;
     const choose = timeMs < state.startMs + parameters().epochMsMin ? chooseValidatorsEarly : chooseValidators;
@@ -212,6 +214,7 @@ export function createEpochMachine(options: {
       observed,
       answerWait: isAnswerAwaited === true ? { height } : undefined,
       isExpulsionLasting,
+      areVotesRecorded,
       isEndDue: rules2 !== undefined && rules2.keyHolders === undefined,
     });
     if (chosen === undefined) return;
@@ -288,7 +291,7 @@ export function createEpochMachine(options: {
  *  shields a slashed member by withholding a proof. Undefined if nobody can be removed, or if those validators are no quorum. */
 function removalOfSlashed(
   set: ValidatorSet,
-  { header: { timeMs }, members, isExpulsionLasting }: EpochBlock,
+  { header: { timeMs }, members, isExpulsionLasting, areVotesRecorded }: EpochBlock,
   parameters: MembersParameters,
 ): SetSelection | undefined {
   const losing = new Set(members.filter(({ lostTurns }) => lostTurns > 0).map(({ id }) => id));
@@ -305,6 +308,7 @@ function removalOfSlashed(
     parameters,
     observed,
     isExpulsionLasting,
+    areVotesRecorded,
     isSlashedOnly: true,
   });
   if (validators === undefined) return undefined;

@@ -3,25 +3,22 @@
 import t from "tap";
 import { isOfMember } from "../../../node/network/closed.ts";
 
-const VOICE_MS = 1_000;
 const FOUNDERS = ["a", "b", "c", "d"];
-const genesis = { members: { voiceMs: VOICE_MS }, validators: FOUNDERS.map((id) => ({ ed25519PublicKey: id })) };
+const genesis = { validators: FOUNDERS.map((id) => ({ ed25519PublicKey: id })) };
 const peers = FOUNDERS.map((id, validator) => ({ validator, addresses: [`/dns/${id}/tcp/1/p2p/peer-${id}`] }));
 const votes = (...voters) => voters.map((member) => ({ member, timeMs: 0 }));
 const rowOf = (id) => ({ id, keys: { ed25519PublicKey: id }, address: "", isSeated: true, isAdmitted: true, admitting: [], expelling: [] });
 
-function admits(peer, row, nowMs = 0) {
+function admits(peer, row) {
   const members = [...FOUNDERS.filter((id) => id !== row.id).map(rowOf), { ...rowOf(row.id), ...row }];
-  return isOfMember({ id: peer, key: undefined }, { members, nowMs, genesis, peers });
+  return isOfMember({ id: peer, key: undefined }, { members, genesis, peers });
 }
 
-t.test("OG9: a candidate gets in while the votes of a quorum count, and no quorum is against it", async (t) => {
-  const candidate = { id: "e", address: "/dns/e/tcp/1/p2p/peer-e", isSeated: false, isAdmitted: false, admitting: votes("a", "b", "c") };
-  t.equal(admits("peer-e", candidate, VOICE_MS - 1), true);
-  t.equal(admits("peer-e", candidate, VOICE_MS), false);
+t.test("OG9: a candidate gets in while the ledger lists it as admitted, whatever votes it has", async (t) => {
+  const candidate = { id: "e", address: "/dns/e/tcp/1/p2p/peer-e", isSeated: false, isAdmitted: true, admitting: votes("a", "b", "c") };
+  t.equal(admits("peer-e", candidate), true);
   t.equal(admits("peer-f", candidate), false);
-  t.equal(admits("peer-e", { ...candidate, admitting: votes("a", "b", "gone") }), false);
-  t.equal(admits("peer-e", { ...candidate, expelling: votes("a", "b", "d") }), false);
+  t.equal(admits("peer-e", { ...candidate, isAdmitted: false }), false);
 });
 
 t.test("OG9: a founder's first machine gets in until the founder is removed, or has other keys or another address", async (t) => {

@@ -17,19 +17,25 @@ import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { consortium, INVITATIONS_MAX } from "../api.ts";
 import { state } from "../state/index.ts";
 
-const [A, B, C, D, E, WRITER] = Array.from({ length: 6 }, (_, index) => accountAt(index));
+const [A, B, C, D, E, WRITER, F] = Array.from({ length: 7 }, (_, index) => accountAt(index));
 const OWN = [STATES.find(({ api }) => api.name === "members"), state];
 const CONSENT = new Uint8Array(64);
 const REVISION = revisionBeside([]);
 
-function found() {
-  const members = new TestConsortium([A, B, C, D], OWN);
+function found(founders = [A, B, C, D]) {
+  const members = new TestConsortium(founders, OWN);
   const run = new Run(REVISION, [plannedModuleOf(REVISION[0].api, NO_DEPOSITS)], { addsGas: false, consortium: members });
   const call = (sender, name, input) => run.send(sender, slotsOf(consortium, name, input));
   /** A sender that gets as far as a handler has this result. */
   const mayWrite = (sender) => ["notWriter", "notOwner"].includes(call(sender, "removeWriter", { account: E }));
   const vote = (voter, member, isExpulsion) => run.send(voter, { type: "approve", member, isExpulsion });
-  return { run, members, call, mayWrite, vote };
+  const isAdmitted = (id) => run.ledger.query("candidates").all.find((member) => member.id === id).isAdmitted;
+  function voteIn(id, voters) {
+    call(A, "invite", { account: id });
+    run.send(id, registration(id));
+    for (const voter of voters) vote(voter, id, false);
+  }
+  return { run, members, call, mayWrite, vote, isAdmitted, voteIn };
 }
 
 function registration(id) {
@@ -103,19 +109,72 @@ t.test("OG3: a removed member sends no request, although its inviter is still a 
 });
 
 t.test("E14: a member keeps the votes against it when it is out of the set for an epoch", async (t) => {
-  const { run, members, mayWrite, vote } = found();
-  members.admit(run, E);
-  for (const voter of [A, B, C]) vote(voter, E, true);
-  members.change(run, [A, B, C, D]);
-  members.change(run, [A, B, C, D, E]);
-  t.equal(mayWrite(E), false, "three of the four were a quorum");
-
   const slow = found();
   slow.members.admit(slow.run, E);
   for (const voter of [A, B]) slow.vote(voter, E, true);
   slow.members.change(slow.run, [A, B, C, D]);
   slow.members.change(slow.run, [A, B, C, D, E]);
   t.same([slow.vote(C, E, true), slow.mayWrite(E), slow.vote(D, E, true), slow.mayWrite(E)], ["ok", true, "ok", false]);
+});
+
+t.test("E14: a removed newcomer stays out, also when the set grows or it was selected already", async (t) => {
+  const { run, members, mayWrite, vote, isAdmitted, voteIn } = found();
+  voteIn(E, [A, B, C, D]);
+  t.same([isAdmitted(E), vote(E, A, true)], [true, "notSeated"], "it does not vote, and does not raise the quorum");
+  for (const voter of [A, B, C]) vote(voter, E, true);
+  t.equal(isAdmitted(E), false);
+  members.admit(run, F);
+  t.equal(isAdmitted(E), false);
+  members.change(run, [A, B, C, D, F, E]);
+  t.equal(mayWrite(E), false);
+});
+
+t.test("E14, OG9: a newcomer's admission ends when its votes have expired, or when it registers again", async (t) => {
+  const late = found();
+  late.voteIn(E, [A, B, C]);
+  late.run.execute([], late.run.genesis.members.voiceMs - 1);
+  t.equal(late.isAdmitted(E), true);
+  late.run.execute([]);
+  t.equal(late.isAdmitted(E), false);
+
+  const { run, isAdmitted, voteIn } = found();
+  voteIn(E, [A, B, C]);
+  t.same([run.send(E, registration(E)), isAdmitted(E)], ["ok", false]);
+});
+
+t.test("E14: a removed member's votes end with it, and the three others can admit a successor", async (t) => {
+  const { vote, isAdmitted, voteIn } = found();
+  vote(D, C, true);
+  for (const voter of [A, B, C]) vote(voter, D, true);
+  for (const voter of [A, B]) vote(voter, C, true);
+  voteIn(E, [A, B, C]);
+  t.same([C, D, E].map(isAdmitted), [true, false, true]);
+});
+
+t.test("E14: members vote and count while they are out of the validator set", async (t) => {
+  const { run, members, vote, isAdmitted } = found([A, B, C, D, E, F]);
+  members.change(run, [A, B, C, D]);
+  for (const voter of [A, B, C]) vote(voter, D, true);
+  vote(A, E, false);
+  t.same([vote(E, D, true), isAdmitted(D), vote(F, D, true), isAdmitted(D)], ["ok", true, "ok", false]);
+});
+
+t.test("E14: votes decide as soon as a departure makes them a quorum", async (t) => {
+  const { run, members, vote, mayWrite } = found([A, B, C, D, E]);
+  for (const voter of [A, B, C]) vote(voter, D, true);
+  run.send(E, { type: "leave" });
+  t.equal(mayWrite(D), true);
+  members.change(run, [A, B, C, D]);
+  t.equal(mayWrite(D), false);
+});
+
+t.test("E13: a new owner takes the member over without the votes that the former one has cast", async (t) => {
+  const { run, call, vote, isAdmitted } = found();
+  vote(A, D, true);
+  const offer = { type: "owner", owner: F };
+  t.same([run.send(A, offer), call(A, "invite", { account: F }), run.send(F, offer)], ["ok", "ok", "ok"]);
+  for (const voter of [B, C]) vote(voter, D, true);
+  t.same([isAdmitted(D), vote(F, D, true), isAdmitted(D)], [true, "ok", false]);
 });
 
 t.test("OG5: a member's invitations are limited, and another one can still invite", async (t) => {

@@ -7,7 +7,7 @@ import { type Infer, select } from "../../../types/schema/index.ts";
 const statusSchema = select(membersRoute.response, [
   "epoch",
   { seats: ["member"], next: [{ seats: ["member"] }], own: ["seat", "mayStop"] },
-  { members: ["member", "offeredTo", "address", "bond", "leavingMs", "convictedMs", "absentMs", "admitting", "expelling"] },
+  { members: ["member", "offeredTo", "address", "isAdmitted", "bond", "leavingMs", "convictedMs", "absentMs", "admitting", "expelling"] },
 ]);
 type Status = Infer<typeof statusSchema>;
 
@@ -38,11 +38,13 @@ export function describeMembers(json: unknown): string | undefined {
   return `${heading} This node is ${role}.\n\n${table}`;
 }
 
-function stateOf({ member, offeredTo, leavingMs, convictedMs, absentMs }: Status["members"][number], { seats, next }: Status): string {
+function stateOf({ member, offeredTo, isAdmitted, leavingMs, convictedMs, absentMs }: Status["members"][number], { seats, next }: Status): string {
   const index = seats.findIndex((seat) => seat.member === member);
   const isNext = next?.seats.some((seat) => seat.member === member) === true;
   const role = index >= 0 ? `validator ${index}` : isNext ? "joining" : "candidate";
+  // Only for a validator does the table tell an expulsion from missing votes.
+  const admission = index >= 0 ? isAdmitted === false && "expelled" : isAdmitted === true && !isNext && "admitted";
   const marks = Object.entries({ leaving: leavingMs, slashed: convictedMs, absent: absentMs }).filter(([, sinceMs]) => sinceMs !== null);
   const offer = offeredTo === undefined ? [] : [`offered to ${offeredTo.slice(0, ID_DIGITS)}`];
-  return [role, ...marks.map(([mark]) => mark), ...offer].join(", ");
+  return [role, ...(admission === false ? [] : [admission]), ...marks.map(([mark]) => mark), ...offer].join(", ");
 }

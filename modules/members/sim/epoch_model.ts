@@ -49,6 +49,8 @@ export class EpochModel {
   awaitsAnswers = false;
   /** E14: the same for `lastingExpulsions`. */
   keepsExpulsions = false;
+  /** E14: cleared from the block after the one that brought `recordedVotes`. */
+  countsVotes = true;
   readonly #parameters: MembersParameters;
   readonly #keygen: Keygen | undefined;
   readonly #custody: Custody | undefined;
@@ -237,7 +239,7 @@ export class EpochModel {
     /** The time of the admission vote that passed two thirds. */
     const decidedMs = (votes: readonly AdmissionVote[]): number | undefined =>
       votes
-        .filter((vote) => isActiveValidator(present, vote.member) && nowMs - vote.timeMs < this.#parameters.voiceMs)
+        .filter((vote) => this.countsVotes && isActiveValidator(present, vote.member) && nowMs - vote.timeMs < this.#parameters.voiceMs)
         .sort((left, right) => left.timeMs - right.timeMs)
         .find((_, before) => 3 * (before + 1) > 2 * present.length)?.timeMs;
     const wasExpelled = this.keepsExpulsions && row.isSeated && !row.isAdmitted;

@@ -45,12 +45,16 @@ export class MemberModel {
   readonly #slashRecords: SlashRecord[] = [];
   #height = 0;
   #nowMs = NEVER;
+  readonly #isConsortium: boolean;
+  /** Whether `recordedVotes` is in force. */
+  #records = false;
   /** The validators of the current set and of the pending next set. */
   #seats: readonly Validator[] = [];
 
-  constructor(parameters: MembersParameters, provenUnder: (violationReport: ViolationReport) => string | undefined) {
+  constructor({ parameters, isConsortium }: { readonly parameters: MembersParameters; readonly isConsortium: boolean }, provenUnder: (violationReport: ViolationReport) => string | undefined) {
     assert(parameters.bondMin === undefined, "scenarios give seats by votes");
     this.#parameters = parameters;
+    this.#isConsortium = isConsortium;
     this.#provenUnder = provenUnder;
   }
 
@@ -62,7 +66,8 @@ export class MemberModel {
     };
   }
 
-  begin({ height, timeMs, view, parentView, proposer }: BlockHeader, { before, after, waiting }: ModelValidators): void {
+  begin({ height, timeMs, view, parentView, proposer }: BlockHeader, { before, after, waiting }: ModelValidators, changes: Changes): void {
+    this.#records = changes.recordedVotes;
     [this.#height, this.#nowMs, this.#seats] = [height, timeMs, [...after.set.validators, ...waiting]];
     const { validators } = before.set;
     if (this.#sets.length === 0) {
@@ -98,6 +103,7 @@ export class MemberModel {
       const code = this.#changeKeys(row, operation);
       if (code !== OP.ok) return code;
       if (own === undefined) this.#rows.push(row);
+      if (this.#records && !row.isSeated && row.admitting.length > 0) row.isAdmitted = false;
       Object.assign(row, { address: operation.address, leavingMs: NEVER, admitting: [] });
       return code;
     }
@@ -124,18 +130,15 @@ export class MemberModel {
     return isBack;
   }
 
-  end({ before, after }: ModelValidators, { lastingExpulsions, lastingVotes }: Changes): void {
+  end({ before, after }: ModelValidators, { lastingExpulsions }: Changes): void {
     const indexOfRow = ({ id }: Row): Validator | undefined =>
       after.set.validators.find((validatorIndex) => memberBindingOf(validatorIndex).member === id);
     const moved = this.#rows.filter((row) => row.isSeated !== (indexOfRow(row) !== undefined));
-    for (const row of lastingVotes ? moved : [])
-      row.expelling = row.expelling.filter((vote) => this.#nowMs - vote.timeMs < this.#parameters.voiceMs);
-    const expelled = moved.filter(
-      (row) => ((row.isSeated || lastingVotes) && this.#areQuorum(row.expelling)) || (row.isSeated && lastingExpulsions && !row.isAdmitted),
-    );
+    if (after !== before) this.#decide();
+    const expelled = moved.filter((row) => row.isSeated && (this.#areQuorum(row.expelling) || (lastingExpulsions && !row.isAdmitted)));
     for (const row of moved) {
-      Object.assign(row, { isSeated: !row.isSeated, isAdmitted: !expelled.includes(row), admitting: [] });
-      if (!lastingVotes || !row.isAdmitted) row.expelling = [];
+      Object.assign(row, { isSeated: !row.isSeated, admitting: [] });
+      if (!this.#records) Object.assign(row, { isAdmitted: !expelled.includes(row), expelling: [] });
     }
     for (const row of this.#rows) {
       const validatorIndex = indexOfRow(row);
@@ -151,6 +154,28 @@ export class MemberModel {
     this.#rows = this.#rows.filter(
       ({ id, leavingMs }) => leavingMs === 0 || this.#seats.some((validatorIndex) => memberBindingOf(validatorIndex).member === id),
     );
+    this.#decide();
+  }
+
+  /** Starts again at the lowest id after each decision. */
+  #decide(): void {
+    for (const row of this.#records ? (this.table.members as readonly Row[]) : []) {
+      const [inFavour = [], against = []] = [row.admitting, row.expelling].map((votes) =>
+        votes.filter((vote) => this.#nowMs - vote.timeMs < this.#parameters.voiceMs),
+      );
+      const isInSet = row.isSeated || this.#seats.some((validator) => memberBindingOf(validator).member === row.id);
+      if (this.#areQuorum(against)) Object.assign(row, { isAdmitted: false, admitting: [], expelling: [] });
+      else if (!row.isAdmitted && this.#areQuorum(inFavour)) Object.assign(row, { isAdmitted: true }, row.isSeated && { admitting: [] });
+      else if (row.isAdmitted && !isInSet && row.admitting.length > 0 && inFavour.length === 0)
+        Object.assign(row, { isAdmitted: false, admitting: [] });
+      else continue;
+      return this.#decide();
+    }
+  }
+
+  #hasVote({ isSeated, isAdmitted, admitting }: Row): boolean {
+    if (this.#records && !isAdmitted) return false;
+    return isSeated || (this.#records && this.#isConsortium && admitting.length === 0);
   }
 
   #changeKeys(row: Row, { keys, store }: KeyChange): number {
@@ -163,11 +188,12 @@ export class MemberModel {
   #approve(own: Row, { member, isExpulsion }: { readonly member: AccountId; readonly isExpulsion: boolean }): number {
     const about = this.#row(member);
     if (about === undefined) return MEMBER_CODES.memberNotFound;
-    if (!own.isSeated) return MEMBER_CODES.notSeated;
+    if (!this.#hasVote(own)) return MEMBER_CODES.notSeated;
+    if (this.#records && !isExpulsion && about.isAdmitted && (about.isSeated || about.admitting.length === 0)) return OP.ok;
     const side = isExpulsion ? "expelling" : "admitting";
     const kept = about[side].filter((vote) => vote.member !== own.id && this.#nowMs - vote.timeMs < this.#parameters.voiceMs);
     about[side] = [...kept, { member: own.id, timeMs: this.#nowMs }].sort((left, right) => (left.member < right.member ? -1 : 1));
-    if (isExpulsion && this.#areQuorum(about.expelling)) about.isAdmitted = false;
+    if (isExpulsion && !this.#records && this.#areQuorum(about.expelling)) about.isAdmitted = false;
     return OP.ok;
   }
 
@@ -193,8 +219,8 @@ export class MemberModel {
   }
 
   #areQuorum(votes: readonly AdmissionVote[]): boolean {
-    const active = this.#rows.filter(({ isSeated }) => isSeated);
-    return 3 * active.filter(({ id }) => votes.some(({ member }) => member === id)).length > 2 * active.length;
+    const voters = this.#rows.filter((row) => this.#hasVote(row));
+    return 3 * voters.filter(({ id }) => votes.some(({ member }) => member === id)).length > 2 * voters.length;
   }
 
   #isSlashed(keys: MemberKeys): boolean {

@@ -5,6 +5,7 @@ import type { Field } from "../../../chaos/workload/ledger_model_root.ts";
 import type { ModelContext, ModuleModel } from "../../../chaos/workload/module_model.ts";
 import { validateEvidence } from "../../../crypto/evidence.ts";
 import { chainIdOf, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
+import { isConsortium } from "../../../crypto/planned_consortium.ts";
 import { epochStateCodec } from "../../../engine/replica/epochs/epoch_state.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
@@ -29,7 +30,7 @@ export function createMembersModel({ genesis, run, kernel }: ModelContext): Modu
     parameters,
     keygen,
   );
-  const members = new MemberModel(parameters, ({ evidence, set }) => {
+  const members = new MemberModel({ parameters, isConsortium: isConsortium(genesis) }, ({ evidence, set }) => {
     const validators = validatorSetContext(set);
     const offender = validateEvidence(evidence, { ...cluster, validators, domain: domainOf(cluster.chainId, validators) });
     return offender === undefined ? undefined : validators.hash;
@@ -55,9 +56,10 @@ export function createMembersModel({ genesis, run, kernel }: ModelContext): Modu
       for (const [at, answer] of read(signedReadinessProofCodec)) free(at, epochs.answer(answer) ? 0 : 1);
       epochs.take(header, members.table.members);
       const seats = { before, after: epochs.present, waiting: epochs.waiting };
-      members.begin(header, seats);
+      members.begin(header, seats, kernel().changes());
       epochs.awaitsAnswers = kernel().changes().answeredAbsence;
       epochs.keepsExpulsions = kernel().changes().lastingExpulsions;
+      epochs.countsVotes = !kernel().changes().recordedVotes;
       const answering = epochs.awaitsAnswers ? before.set.validators : [];
       for (const [at, { bytes }] of transactions.entries()) {
         const report = bytes[0] === TRANSACTION_KINDS.report ? reportCodec.decode(bytes) : undefined;

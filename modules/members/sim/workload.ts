@@ -5,7 +5,7 @@ import { LATE } from "../../../chaos/modules/clients.ts";
 import { choicesOf } from "../../../chaos/modules/declared.ts";
 import { lastingHonest } from "../../../chaos/scenario/check.ts";
 import type { MemberChange } from "../../../chaos/scenario/manifest.ts";
-import { type Actor, actorOf, feeOf, validatorKeysOf } from "../../../chaos/workload/genesis.ts";
+import { type Actor, actorOf, feeOf, isConsortiumRun, validatorKeysOf } from "../../../chaos/workload/genesis.ts";
 import type { KeyChangeOf, ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import type { Outcome } from "../../../chaos/workload/simulated_client.ts";
 import { hashTransaction } from "../../../crypto/hashes.ts";
@@ -53,6 +53,8 @@ function startOwners(context: WorkloadContext & { readonly keyChangeOf: KeyChang
   const ownerOf = (validator: number): Actor => owners[validator] as Actor;
   let epoch = 0;
   let seats: readonly number[] = Array.from({ length: scenario.members?.seats ?? 0 }, (_, index) => index);
+  /** E14: in a consortium, members also vote while they are out of the set. */
+  const everActive = new Set(seats);
   /** Changes that need admission votes and can be voted on already. */
   const polls: MemberChange[] = [];
 
@@ -79,7 +81,7 @@ function startOwners(context: WorkloadContext & { readonly keyChangeOf: KeyChang
 
   function vote({ type, validator }: MemberChange, atUs: number): void {
     const admissionVote = { type: "approve", member: ownerOf(validator).account, isExpulsion: type === "expel" } as const;
-    for (const node of seats) ask(memberAt(node), admissionVote, { atUs });
+    for (const voter of isConsortiumRun(scenario) ? everActive : seats.map(memberAt)) ask(voter, admissionVote, { atUs });
   }
 
   function begin(change: MemberChange, atUs: number): void {
@@ -127,7 +129,8 @@ function startOwners(context: WorkloadContext & { readonly keyChangeOf: KeyChang
         epoch = nextSet.epoch;
         seats = nextSet.validators.map(({ ed25519PublicKey }) => owners.findIndex(({ account }) => account === ed25519PublicKey));
         for (const [place, { seat }] of nextSet.validators.entries()) if (seat?.store !== ANY_STORE) named.add(seats[place] as number);
-        // Only admission votes of the current set count.
+        for (const node of seats) everActive.add(memberAt(node));
+        // A larger set needs more admission votes.
         for (const change of polls) if (isOwed(change)) vote(change, event.atUs);
       }
     },

@@ -1,6 +1,7 @@
 /** Connects the members to the kernel's hooks. The module is resident: on every chain it parses its transactions, and it tells the engine
  *  from which height on the validator set can change (E38, E45). */
 
+import { isConsortium } from "../../../crypto/planned_consortium.ts";
 import type { ModuleHooks, ModuleStore, TransactionHandler } from "../../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
@@ -65,7 +66,8 @@ function hooksOf(
     };
   }
   assert(backends !== undefined, "E13: a ledger with members is given the suites that check their keys");
-  const rules = { ...backends, chainId, parameters: store.activation.parameters, changes: () => ledger.changes };
+  const { parameters } = store.activation;
+  const rules = { ...backends, chainId, parameters, changes: () => ledger.changes, isConsortium: isConsortium(genesis) };
   const members = createMembers({ ledger, store, genesis, rules });
   return {
     reservedAccount: MEMBER_BOND_ACCOUNT,

@@ -1,5 +1,5 @@
-/** The steps before and after the transactions of a block (E13, E14): members become active or inactive, unbonded funds are paid out, and
- *  members that have left are removed. */
+/** The steps before and after the transactions of a block (E13, E14): members become active or inactive, unbonded funds are paid out,
+ *  members that have left are removed, and votes are counted. */
 
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import type { ExecutableBlock, ValidatorSetUpdate } from "../../../types/application.ts";
@@ -11,6 +11,7 @@ import { MemberBonds } from "./member_bonds.ts";
 import { MemberExecutor } from "./member_executor.ts";
 import { activeValidatorsIn, type MemberRules, MemberSlashing, PRESENT } from "./member_slashing.ts";
 import type { MemberStore } from "./member_store.ts";
+import { MemberVotes } from "./member_votes.ts";
 
 export interface Members {
   readonly executor: MemberExecutor;
@@ -30,21 +31,21 @@ interface MembersOptions {
 export function createMembers({ ledger, store, genesis, rules }: MembersOptions): Members {
   const bonds = new MemberBonds({ store, state: ledger, parameters: rules.parameters, chain: genesis.parameters });
   const slashing = new MemberSlashing(store, bonds, rules);
-  const executor = new MemberExecutor(store, { bonds, slashing }, rules);
+  const votes = new MemberVotes(store, slashing, rules);
+  const executor = new MemberExecutor(store, { bonds, slashing, votes }, rules);
 
   /** Marks the members of the new validator set as active. A member whose status changes loses the votes for it. Those against it
-   *  stay until they have expelled it (E14). */
+   *  stay, since it can bring that change about by itself (E14). */
   function applySelection(seated: readonly AccountId[], timeMs: number): void {
+    // The votes of this block are counted over those who could cast them.
+    if (ledger.changes.recordedVotes) votes.decide(timeMs);
     const changed = store.all.flatMap((member): Member[] => {
       const isSeated = seated.includes(member.id);
       if (isSeated === member.isSeated) return [];
-      if (ledger.changes.lastingVotes) {
-        const against = member.expelling.filter((vote) => executor.counts(vote, timeMs));
-        const isExpelled = (member.isSeated && !member.isAdmitted) || executor.areQuorum(against);
-        return [{ ...member, isSeated, isAdmitted: !isExpelled, admitting: [], expelling: isExpelled ? [] : against }];
-      }
+      if (ledger.changes.recordedVotes)
+        return [{ ...member, isSeated, isAdmitted: member.isAdmitted || rules.parameters.bondMin !== undefined, admitting: [] }];
       const wasExpelled = ledger.changes.lastingExpulsions && !member.isAdmitted;
-      const isAdmitted = isSeated || !(wasExpelled || executor.areQuorum(member.expelling));
+      const isAdmitted = isSeated || !(wasExpelled || votes.areQuorum(member.expelling));
       return [{ ...member, isSeated, isAdmitted, admitting: [], expelling: [] }];
     });
     for (const member of changed) store.put(member);
@@ -80,6 +81,7 @@ export function createMembers({ ledger, store, genesis, rules }: MembersOptions)
       if (epoch.seated !== undefined) applySelection(epoch.seated, timeMs);
       clearMarks(store, epoch.seats);
       releaseBonds(epoch.seats, timeMs);
+      if (ledger.changes.recordedVotes) votes.decide(timeMs);
       store.validators = epoch.seats.after.set;
       store.write(epoch.digest);
     },

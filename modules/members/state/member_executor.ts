@@ -5,13 +5,14 @@ import { fromHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, TimestampMs } from "../../../types/ids.ts";
 import { type KeyChange, keyProofBytes, type MemberRequest } from "../../../types/members/member_request.ts";
-import { type AdmissionVote, ANY_STORE, FIRST_STANDING, MEMBERS_MAX, type Member, sharesKey } from "../../../types/members/members.ts";
+import { type AdmissionVote, ANY_STORE, FIRST_STANDING, isNewcomer, MEMBERS_MAX, type Member, sharesKey } from "../../../types/members/members.ts";
 import { OPERATION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
-import { isQuorum, type Validator } from "../../../types/votes/validator_set.ts";
+import type { Validator } from "../../../types/votes/validator_set.ts";
 import { MEMBER_CODES } from "../codes.ts";
 import type { MemberBonds } from "./member_bonds.ts";
 import { type MemberRules, type MemberSlashing, PRESENT } from "./member_slashing.ts";
 import type { MemberStore } from "./member_store.ts";
+import type { MemberVotes } from "./member_votes.ts";
 
 type OperationOf<Type extends MemberRequest["operation"]["type"]> = Extract<MemberRequest["operation"], { readonly type: Type }>;
 
@@ -22,10 +23,12 @@ export class MemberExecutor {
   readonly #rules: MemberRules;
   readonly #bonds: MemberBonds;
   readonly #slashing: MemberSlashing;
+  readonly #votes: MemberVotes;
 
-  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly slashing: MemberSlashing }, rules: MemberRules) {
+  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly slashing: MemberSlashing; readonly votes: MemberVotes }, rules: MemberRules) {
     this.#bonds = parts.bonds;
     this.#slashing = parts.slashing;
+    this.#votes = parts.votes;
     this.#members = members;
     this.#rules = rules;
   }
@@ -50,10 +53,12 @@ export class MemberExecutor {
     const offered = this.#members.all.find(({ offeredTo }) => offeredTo === sender);
     if (offered === undefined) return MEMBER_CODES.memberNotFound;
     if (this.#isTaken(sender, offered)) return MEMBER_CODES.memberExists;
-    const accepted = { ...withoutOffer(offered), owner: sender };
-    this.#members.put(accepted);
-    const code = this.#executeFor(accepted, operation, timeMs);
-    if (code !== CODES.ok) this.#members.put(offered);
+    const before = this.#members.all;
+    this.#members.put({ ...withoutOffer(offered), owner: sender });
+    // A thief may have cast votes with the former owner's key.
+    this.#votes.withdraw(offered.id);
+    const code = this.#executeFor(this.#members.get(offered.id) as Member, operation, timeMs);
+    if (code !== CODES.ok) for (const member of before) this.#members.put(member);
     return code;
   }
 
@@ -74,17 +79,6 @@ export class MemberExecutor {
       case "approve":
         return this.#approve(own, operation, timeMs);
     }
-  }
-
-  /** E14: whether these votes come from more than two thirds of the active validators. */
-  areQuorum(votes: readonly AdmissionVote[]): boolean {
-    const counted = votes.filter(({ member }) => this.#members.get(member)?.isSeated === true);
-    return isQuorum(counted.length, this.#members.all.filter(({ isSeated }) => isSeated).length);
-  }
-
-  /** E14: whether the vote has not expired. */
-  counts(vote: AdmissionVote, timeMs: number): boolean {
-    return vote.timeMs + this.#rules.parameters.voiceMs > timeMs;
   }
 
   #change(member: Member, change: Partial<Member>): number {
@@ -114,8 +108,9 @@ export class MemberExecutor {
     if (error !== CODES.ok) return error;
     if (known === undefined && !this.#makeRoom(timeMs)) return MEMBER_CODES.memberTableFull;
     const member = known ?? this.#newMember(sender, keys, timeMs);
-    // Admission votes were cast for the earlier keys, so they are dropped.
-    return this.#ask({ ...member, address, leavingMs: TimestampMs.of(0), admitting: [] }, change, timeMs);
+    // Admission votes were cast for the earlier keys, so they are dropped, and a newcomer's admission with them.
+    const isAdmitted = member.isAdmitted && !(this.#rules.changes().recordedVotes && isNewcomer(member));
+    return this.#ask({ ...member, isAdmitted, address, leavingMs: TimestampMs.of(0), admitting: [] }, change, timeMs);
   }
 
   #rotate(member: Member, change: OperationOf<"rotate">, timeMs: number): number {
@@ -135,12 +130,15 @@ export class MemberExecutor {
   #approve(own: Member, { member: id, isExpulsion }: OperationOf<"approve">, timeMs: number): number {
     const about = this.#members.get(id);
     if (about === undefined) return MEMBER_CODES.memberNotFound;
-    if (!own.isSeated) return MEMBER_CODES.notSeated;
+    if (!this.#votes.canVote(own)) return MEMBER_CODES.notSeated;
     if (this.#rules.parameters.bondMin !== undefined) return MEMBER_CODES.otherAdmission;
+    const { recordedVotes } = this.#rules.changes();
+    // Votes for a member that needs none would make it a newcomer again.
+    if (recordedVotes && !isExpulsion && about.isAdmitted && !isNewcomer(about)) return CODES.ok;
     const side = isExpulsion ? "expelling" : "admitting";
     const vote: AdmissionVote = { member: own.id, timeMs: TimestampMs.of(timeMs) };
-    const others = about[side].filter((other) => other.member !== own.id && this.counts(other, timeMs));
-    const isAdmitted = about.isAdmitted && !(isExpulsion && this.areQuorum([...others, vote]));
+    const others = about[side].filter((other) => other.member !== own.id && this.#votes.counts(other, timeMs));
+    const isAdmitted = about.isAdmitted && !(isExpulsion && !recordedVotes && this.#votes.areQuorum([...others, vote]));
     return this.#change(about, { isAdmitted, [side]: [...others, vote].sort((left, right) => (left.member < right.member ? -1 : 1)) });
   }
 
@@ -162,7 +160,7 @@ export class MemberExecutor {
     if (this.#members.count < MEMBERS_MAX) return true;
     const isWanted = ({ isAdmitted, admitting, bond, unbonding }: Member): boolean =>
       this.#rules.parameters.bondMin === undefined
-        ? isAdmitted || admitting.some((vote) => this.counts(vote, timeMs))
+        ? isAdmitted || admitting.some((vote) => this.#votes.counts(vote, timeMs))
         : bond + unbonding > 0n;
     const waiting = this.#members.all.filter((member) => !member.isSeated && !isWanted(member));
     waiting.sort((left, right) => left.requestedMs - right.requestedMs || (left.id < right.id ? -1 : 1));

@@ -27,6 +27,7 @@ export interface MemberRules extends CryptoBackends {
   readonly chainId: ChainId;
   readonly parameters: MembersParameters;
   readonly changes: () => Changes;
+  readonly isConsortium: boolean;
 }
 
 interface CheckedBlock {

@@ -119,6 +119,24 @@ t.test("E22: the way back: after jailMs, with other keys, and without new admiss
   t.same(convicted(chain), []);
 });
 
+t.test("E14: from revision 5 on, an expelled validator neither votes nor counts while it waits for a successor", async (t) => {
+  for (const revision of [4, 5]) {
+    const chain = new MemberChain({ revision });
+    const expel = (voter: number, member: number) => chain.ask(voter, { type: "approve", member: idOf(member), isExpulsion: true });
+    for (const voter of [1, 2, 3, 4]) expel(voter, 5);
+    t.equal(expel(5, 1), revision < 5 ? "ok" : "notSeated");
+    for (const voter of [1, 2, 3]) expel(voter, 4);
+    t.equal(chain.member(4)?.isAdmitted, revision < 5);
+  }
+});
+
+t.test("E14: a member that its bond has made active does not count as expelled", async (t) => {
+  const chain = new MemberChain({ bondMin: 1_000n });
+  chain.askWithKey("register", { owner: 6, key: 6 });
+  chain.block([], { seated: [1, 2, 3, 4, 5, 6] });
+  t.equal(chain.member(6)?.isAdmitted, true);
+});
+
 t.test("E14: leaving and taking it back does not wipe the admission votes against a member", async (t) => {
   const chain = new MemberChain();
   chain.ask(1, { type: "approve", member: idOf(2), isExpulsion: true });

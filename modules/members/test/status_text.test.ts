@@ -13,7 +13,7 @@ t.test("describeMembers: a row for each member, with its state and votes", async
     next: { seats: [{ member: A }, { member: B }] },
     own: { seat: null, mayStop: false },
     members: [
-      { ...PLAIN, member: A, leavingMs: 5, bond: "5000" },
+      { ...PLAIN, member: A, isAdmitted: true, leavingMs: 5, bond: "5000" },
       { ...PLAIN, member: B, address: "/dns/b.example/tcp/4001", admitting: [A] },
       { ...PLAIN, member: C, convictedMs: 7 },
     ],
@@ -26,5 +26,7 @@ t.test("describeMembers: a row for each member, with its state and votes", async
     "bbbbbbbbbbbb  joining                            1               0     0  /dns/b.example/tcp/4001",
     "cccccccccccc  candidate, slashed                 0               0     0  -",
   ]);
+  const decided = [false, true].map((isAdmitted) => ({ ...PLAIN, member: isAdmitted ? C : A, isAdmitted }));
+  t.match(describeMembers({ ...response, members: decided }), /validator 0, expelled .*\n.* candidate, admitted /);
   t.equal(describeMembers({ epoch: "three" }), undefined, "another shape is printed as it is");
 });

@@ -101,6 +101,7 @@ const CASES: readonly (readonly [string, readonly number[] | undefined, readonly
   ["E16: unless fewer could fail then", choose(7, [memberOf(2, absent)]), undefined],
   ["E23: an absent member may move to another machine", choose(4, [memberOf(2, { ...absent, keys: keysOf(7) })]), all(4)],
   ["E23: who is back needs no voices", choose(4, [memberOf(8, absent), memberOf(9, { isAdmitted: true })]), [1, 2, 3, 4, 9]],
+  ["E14: where the ledger records decisions, votes alone admit nobody", choose(4, [admitted(9)], { areVotesRecorded: true }), undefined],
   ["E14: an expulsion outlasts its votes", choose(4, [expelled, admitted(9)], { isExpulsionLasting: true }), [1, 3, 4, 9]],
   ["E14: before revision 4 it does not", choose(4, [expelled, admitted(9)]), [1, 2, 3, 4, 9]],
   ["E14: with bonds, who has one comes", choose(4, [memberOf(8, { weight: 0 }), memberOf(9)], byBonds), [1, 2, 3, 4, 9]],

@@ -1,0 +1,61 @@
+/** Counts the admission votes, and records each decision in `isAdmitted` (E14). The engine and the closed network read only that mark, so a
+ *  decision does not change when votes expire or other members come and go. */
+
+import type { AccountId } from "../../../types/ids.ts";
+import { type AdmissionVote, isNewcomer, isVoter, type Member } from "../../../types/members/members.ts";
+import { isQuorum } from "../../../types/votes/validator_set.ts";
+import type { MemberRules, MemberSlashing } from "./member_slashing.ts";
+import type { MemberStore } from "./member_store.ts";
+
+export class MemberVotes {
+  readonly #store: MemberStore;
+  readonly #slashing: MemberSlashing;
+  readonly #rules: MemberRules;
+
+  constructor(store: MemberStore, slashing: MemberSlashing, rules: MemberRules) {
+    this.#store = store;
+    this.#slashing = slashing;
+    this.#rules = rules;
+  }
+
+  canVote(member: Member): boolean {
+    return this.#rules.changes().recordedVotes ? isVoter(member, this.#rules) : member.isSeated;
+  }
+
+  /** Whether the vote has not expired. */
+  counts(vote: AdmissionVote, timeMs: number): boolean {
+    return vote.timeMs + this.#rules.parameters.voiceMs > timeMs;
+  }
+
+  /** Whether these votes come from more than two thirds of the voters. */
+  areQuorum(votes: readonly AdmissionVote[]): boolean {
+    if (votes.length === 0) return false;
+    const voters = this.#store.all.filter((member) => this.canVote(member));
+    return isQuorum(voters.filter(({ id }) => votes.some(({ member }) => member === id)).length, voters.length);
+  }
+
+  /** Records one decision at a time, in the order of ids, since each can change who votes on the others. */
+  decide(timeMs: number): void {
+    for (let decided = this.#nextDecision(timeMs); decided !== undefined; decided = this.#nextDecision(timeMs)) this.#store.put(decided);
+  }
+
+  /** Drops the member's votes on all that is not decided yet. */
+  withdraw(voter: AccountId): void {
+    const others = (votes: readonly AdmissionVote[]) => votes.filter(({ member }) => member !== voter);
+    for (const each of this.#store.all)
+      this.#store.put({ ...each, admitting: each.isAdmitted ? each.admitting : others(each.admitting), expelling: others(each.expelling) });
+  }
+
+  #nextDecision(timeMs: number): Member | undefined {
+    const counted = (votes: readonly AdmissionVote[]) => votes.filter((vote) => this.counts(vote, timeMs));
+    for (const member of this.#store.all) {
+      const { id, isAdmitted, isSeated, admitting, expelling } = member;
+      if (admitting.length + expelling.length === 0) continue;
+      if (this.areQuorum(counted(expelling))) return { ...member, isAdmitted: false, admitting: [], expelling: [] };
+      if (!isAdmitted && this.areQuorum(counted(admitting))) return { ...member, isAdmitted: true, admitting: isSeated ? [] : admitting };
+      const hasLapsed = isNewcomer(member) && counted(admitting).length === 0 && !this.#slashing.isInSet(id);
+      if (hasLapsed) return { ...member, isAdmitted: false, admitting: [] };
+    }
+    return undefined;
+  }
+}
