@@ -10,6 +10,7 @@ import { usageFailure } from "../../command/failure.ts";
 import { isLoopback } from "../../command/hosts.ts";
 import { candidateOf } from "../../command/sdk/consortium.ts";
 import { warn } from "../../command/sdk/outcome.ts";
+import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { isConsortium } from "../../crypto/planned_consortium.ts";
@@ -39,12 +40,13 @@ import { createGenesis, publicPartOf } from "../../node/operator/new_genesis.ts"
 import { peerIdOfSeed } from "../../p2p/transport/peer_id.ts";
 import { writeFiles } from "../../testnet/export/deployment.ts";
 import { jsonText } from "../../testnet/export/parts.ts";
-import { toHex } from "../../types/bytes.ts";
+import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { CONSORTIUM_MEMBERS, consortium, withoutMoney } from "../../types/modules/consortium.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { TAGS } from "../../types/votes/signing.ts";
 import { foundingModulesOf } from "../founding_modules.ts";
 
 export interface FoundingOptions {
@@ -59,6 +61,8 @@ export interface FoundingOptions {
 export interface Charter {
   readonly genesis: Genesis;
   readonly addresses: readonly string[];
+  /** Each founder's signature of its address, in hex. */
+  readonly signatures: readonly string[];
 }
 
 export const RPC_PORT_DEFAULT = 8080;
@@ -71,8 +75,11 @@ const CHANGED =
   "not joined: the file has other rules than `sealstone consortium found` writes. It was edited, or written by another release; have it made again";
 
 const address = z.string().refine((text) => text !== "" && whyNoAddress(text) === undefined, { error: "must be a node's address" });
-const memberSchema = strict({ address, keys: validatorSchema });
-const charterSchema = strict({ genesis: genesisFileSchema, addresses: z.array(address) });
+const signature = z.string().regex(/^[0-9a-f]{128}$/, { error: "must be 128 hex digits" });
+const memberSchema = strict({ address, signature, keys: validatorSchema });
+const charterSchema = strict({ genesis: genesisFileSchema, addresses: z.array(address), signatures: z.array(signature) });
+
+const addressSigningBytes = (text: string): Uint8Array => concatBytes([TAGS.founderAddress, asciiBytes(text)]);
 
 /** Writes `keys.json`, and `member.json` for the others. Returns the member's id. */
 export async function writeMemberKeys(
@@ -88,7 +95,7 @@ export async function writeMemberKeys(
   const own = `${given.address}/p2p/${peerIdOfSeed(keys.nodeSeed)}`;
   const mistake = /\/tcp\/\d+$/.test(given.address) ? whyNoAddress(own) : `"${given.address}" is not like /dns/node.example/tcp/4001`;
   if (mistake !== undefined) throw usageFailure(`--address: ${mistake}`);
-  const member = { address: own, keys: await publicPartOf(keys, 1) };
+  const member = { address: own, signature: toHex(signEd25519(keys.ed25519Seed, addressSigningBytes(own))), keys: await publicPartOf(keys, 1) };
   writeNew(directory, [
     { path: "keys.json", text: await keyFileText(keys, passphrase, { cost }), isSecret: true },
     { path: "member.json", text: jsonText(member) },
@@ -123,7 +130,19 @@ export async function foundConsortium(memberFiles: readonly string[], options: F
     planned,
     timeMs: Date.now(),
   });
-  return { genesis, addresses: members.map((member) => member.address) };
+  const charter = { genesis, addresses: members.map((member) => member.address), signatures: members.map((member) => member.signature) };
+  const edited = unsignedAddressIn(charter);
+  if (edited >= 0) throw usageFailure(`${memberFiles[edited]} was edited: its keys have not signed its address; ask its organisation for the original`);
+  return charter;
+}
+
+/** OG6: the chain id does not cover the addresses, and the peer id in each lets a node read the chain (OG9). Returns the index of the first
+ *  founder that has not signed its address, or -1. */
+function unsignedAddressIn({ genesis, addresses, signatures }: Charter): number {
+  return genesis.validators.findIndex(({ ed25519PublicKey }, index) => {
+    const [text, signed] = [addresses[index], signatures[index]];
+    return text === undefined || signed === undefined || !verifyEd25519(fromHex(ed25519PublicKey), addressSigningBytes(text), fromHex(signed));
+  });
 }
 
 /** OG6: whoever founds could give itself more weight, or change a rule, and all would still see one chain id. So a founder makes the genesis
@@ -175,24 +194,26 @@ async function genesisOf({ name, sealed, founders, applicationFile, planned, tim
   return { ...genesis, private: true };
 }
 
-export const charterText = ({ genesis, addresses }: Charter): string => jsonText({ addresses, genesis: genesisToFile(genesis) });
+export const charterText = ({ genesis, addresses, signatures }: Charter): string => jsonText({ addresses, signatures, genesis: genesisToFile(genesis) });
 
 export async function readCharter(path: string): Promise<Charter> {
-  const { addresses, genesis: json } = await readJsonFile(path, "consortium", charterSchema, warn);
+  const { addresses, signatures, genesis: json } = await readJsonFile(path, "consortium", charterSchema, warn);
   const genesis = genesisOfJson(json, path);
   if (!isConsortium(genesis) || addresses.length !== genesis.validators.length)
     throw usageFailure(`${path} was not written by \`sealstone consortium found\`, or has been changed since`);
+  const edited = unsignedAddressIn({ genesis, addresses, signatures });
+  if (edited >= 0) throw usageFailure(`${path} was edited: its founder has not signed the address ${addresses[edited]}; have the file made again`);
   // The chain id does not cover this mark, so whoever passes the file on could remove it.
-  return { genesis: { ...genesis, private: true }, addresses };
+  return { genesis: { ...genesis, private: true }, addresses, signatures };
 }
 
-/** The organisation's place among the founders, or -1. Throws CommandFailure "usage" if the charter has other keys or another address for it. */
-export async function founderIndexOf(directory: string, { genesis, addresses }: Charter): Promise<number> {
+/** The organisation's place among the founders, or -1. Throws CommandFailure "usage" if the charter has other keys for it. */
+export async function founderIndexOf(directory: string, { genesis }: Pick<Charter, "genesis">): Promise<number> {
   const own = await readMemberFile(directory);
   const founders = genesisToJson(genesis).validators;
   const index = founders.findIndex(({ ed25519PublicKey }) => ed25519PublicKey === own.keys.ed25519PublicKey);
-  if (index >= 0 && !isDeepStrictEqual({ address: addresses[index], keys: founders[index] }, own))
-    throw usageFailure("not joined: the file names you with other keys or another address than your member.json; have it made again");
+  if (index >= 0 && !isDeepStrictEqual(founders[index], own.keys))
+    throw usageFailure("not joined: the file names you with other keys than your member.json; have it made again");
   return index;
 }
 
@@ -205,7 +226,7 @@ export async function writeMemberConfig(
   { genesis, addresses }: Charter,
   { rpcPort, passphrase }: { readonly rpcPort: number; readonly passphrase: () => Promise<string | Passphrase> },
 ): Promise<void> {
-  const [own, index] = [await readMemberFile(directory), await founderIndexOf(directory, { genesis, addresses })];
+  const [own, index] = [await readMemberFile(directory), await founderIndexOf(directory, { genesis })];
   const config = {
     genesis: "genesis.json",
     keyFile: "keys.json",

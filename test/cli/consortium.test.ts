@@ -28,7 +28,8 @@ const at = (...path) => join(directory, ...path);
 const ports = await chooseFreePorts(2 * NAMES.length);
 const urlOf = (name) => `http://127.0.0.1:${ports[NAMES.length + NAMES.indexOf(name)]}`;
 const configOf = (name) => ["--config", at(name, "config.json")];
-const idOf = (name) => JSON.parse(readFileSync(at(name, "member.json"), "utf8")).keys.ed25519PublicKey;
+const memberFileOf = (name) => JSON.parse(readFileSync(at(name, "member.json"), "utf8"));
+const idOf = (name) => memberFileOf(name).keys.ed25519PublicKey;
 const logOf = (name) => readFileSync(at(name, "log"), "utf8");
 const ask = (name, path) =>
   fetch(`${urlOf(name)}/v1/${path}`).then(
@@ -84,6 +85,7 @@ async function refusesDoctoredFiles(t) {
     [({ genesis }) => Object.assign(genesis.validators[0], { weight: 7 }), /other rules/],
     [({ genesis }) => Object.assign(genesis.members, { voiceMs: 1 }), /other rules/],
     [({ genesis }) => Object.assign(genesis.validators[1], { sealingPublicKey: genesis.validators[0].sealingPublicKey }), /other keys/],
+    [({ addresses }) => addresses.splice(0, 1, memberFileOf("spare").address), /has not signed the address/],
   ]) {
     const charter = JSON.parse(readFileSync(at("consortium.json"), "utf8"));
     doctor(charter);
@@ -104,6 +106,9 @@ t.test("OG6: each organisation makes its own keys, one command founds, and a wri
   t.match(await run("consortium", "keygen", at("none"), "--address", "example.org"), { code: 1, text: /--address/ });
   const [chainId] = /[0-9a-f]{64}/.exec(await succeed(...found, "--parameters", '{"noticesMax":1000}', ...out));
   t.match(await run(...found.toSpliced(2, 2), "--out", at("two.json")), { code: 1, text: /needs 3 founders/ });
+  writeFileSync(at("moved.json"), JSON.stringify({ ...memberFileOf("acme"), address: memberFileOf("spare").address }));
+  const moved = [...found.with(2, at("moved.json")), "--parameters", '{"noticesMax":1}', "--out", at("two.json")];
+  t.match(await run(...moved), { code: 1, text: /moved.json was edited/ });
   await refusesDoctoredFiles(t);
   for (const name of FOUNDERS)
     t.match(await joinAs(name, "--application", at("notices.ts")), new RegExp(`${chainId}[^]*"noticesMax":1000`));
@@ -183,7 +188,7 @@ t.test("OG2: a vote removes a member as writer, as validator and from the networ
 
 t.test("OG9: a member replaces its machine, and the old one is disconnected", async (t) => {
   await joinAs("spare");
-  const { address } = JSON.parse(readFileSync(at("spare/member.json"), "utf8"));
+  const { address } = memberFileOf("spare");
   t.match(await said(() => runMemberCommand(["address", address, ...configOf("globex")])), { code: 0 });
   start("spare", "notices_2.ts");
   await until("it has caught up", async () => (await ask("spare", "members")).epoch === (await ask("acme", "members")).epoch);

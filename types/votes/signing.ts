@@ -60,6 +60,7 @@ export const TAGS = {
   rollupReceipt: tag("sls/sequenced/1"),
   keyChange: tag("sls/rekey/1"),
   writerConsent: tag("sls/writer/1"),
+  founderAddress: tag("sls/founder/1"),
 } as const;
 
 /** The chain and validator set that a signature is bound to. */
