@@ -64,7 +64,7 @@ export class ModelMembers {
 
   #sponsorOf(table: "writers" | "invitations", account: string): AccountId | undefined {
     const rows = this.#consortium && rowsOfModel(this.#consortium, Number.POSITIVE_INFINITY)[table];
-    const member = rows?.find(({ key }) => key.account === account)?.value.member;
-    return this.#members.find(({ id }) => id === member)?.id;
+    const row = rows?.find(({ key }) => key.account === account)?.value;
+    return this.#members.find(({ id, owner }) => id === row?.member && owner === row.owner)?.id;
   }
 }

@@ -186,7 +186,7 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
     },
   }),
   "consortium change-owner": command({
-    about: "let a new key control this member, in place of the validator's own key or the present owner's",
+    about: "let a new key control this member, and end the writers that the former key has added",
     input: { "<seed-file>": "the new key, which is made if the file does not exist", ...MEMBER },
     examples: ["consortium change-owner owner.seed --config acme/config.json"],
     async run(input) {
@@ -195,7 +195,11 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
       if (!existsSync(seedFile)) writeSeed(seedFile, generateSeed());
       const owner = await readAccount(seedFile);
       await changeOwner(member, owner);
-      print({ member: id, owner: owner.id, seedFile }, `The key in ${seedFile} now controls this member. Name it with --owner.`, input);
+      const lines = [
+        `The key in ${seedFile} now controls this member. Name it with --owner.`,
+        "The member's writers and open votes have ended. Add each writer that you still need with `consortium add-writer`.",
+      ];
+      print({ member: id, owner: owner.id, seedFile }, lines.join("\n"), input);
     },
   }),
   "consortium add-writer": command({

@@ -29,7 +29,6 @@ type Standing = Pick<Member, "id" | "owner" | "isSeated" | "isAdmitted">;
 interface Roll {
   readonly source: readonly Standing[];
   readonly members: readonly Organisation[];
-  readonly ids: ReadonlySet<AccountId>;
   /** Every candidate too. */
   readonly byOwner: ReadonlyMap<AccountId, Standing>;
 }
@@ -39,6 +38,8 @@ export class Membership {
   settled: () => readonly Standing[] | undefined = () => undefined;
   readonly #founders: readonly Standing[];
   readonly #key = new Uint32Array(ID_WORDS);
+  /** A member and its owner. */
+  readonly #value = new Uint32Array(2 * ID_WORDS);
   #roll: Roll | undefined;
   #writers: EntryStore | undefined;
   #invitations: EntryStore | undefined;
@@ -91,18 +92,22 @@ export class Membership {
   }
 
   #memberOf(account: AccountId, words: Uint32Array, at: number): AccountId | undefined {
-    const own = this.#current.byOwner.get(account);
-    return own?.isSeated === true && own.isAdmitted ? own.id : this.#sponsorOf(this.#writers, words, at);
+    return this.#ownedBy(account) ?? this.#sponsorOf(this.#writers, words, at);
   }
 
-  /** The member in the account's row, as long as it is one. */
+  #ownedBy(account: AccountId): AccountId | undefined {
+    const own = this.#current.byOwner.get(account);
+    return own?.isSeated === true && own.isAdmitted ? own.id : undefined;
+  }
+
+  /** The member in the account's row, as long as it is one and has the owner that added the row (OG4). */
   #sponsorOf(table: EntryStore | undefined, words: Uint32Array, at: number): AccountId | undefined {
     copyWords(this.#key, 0, words, at, ID_WORDS);
     const slot = table?.find(this.#key) ?? 0;
     if (slot === 0) return undefined;
-    table?.readValue(slot, this.#key, 0);
-    const member = idText<AccountId>(this.#key, 0);
-    return this.#current.ids.has(member) ? member : undefined;
+    table?.readValue(slot, this.#value, 0);
+    const member = idText<AccountId>(this.#value, 0);
+    return this.#ownedBy(idText<AccountId>(this.#value, ID_WORDS)) === member ? member : undefined;
   }
 
   get #current(): Roll {
@@ -115,7 +120,7 @@ export class Membership {
 
 function rollOf(source: readonly Standing[]): Roll {
   const members = source.filter(({ isSeated, isAdmitted }) => isSeated && isAdmitted).map(({ id, owner }) => ({ id, owner }));
-  return { source, members, ids: new Set(members.map(({ id }) => id)), byOwner: new Map(source.map((each) => [each.owner, each])) };
+  return { source, members, byOwner: new Map(source.map((each) => [each.owner, each])) };
 }
 
 export function accountAccessOf(state: LedgerState, frame: Frame): AccountAccess {

@@ -23,10 +23,10 @@ export const consortium = defineModule({
   parameters: { applicationVersion: t.u16, applicationHash: t.hash },
   gas: { invite: 16, addWriter: 32, removeWriter: 16 },
   tables: {
-    /** The accounts that write for a member, beside its own. */
-    writers: { key: { account: t.account }, value: { member: t.account }, ordered: true },
-    /** The accounts that may apply to join, each with the member that has invited it. */
-    invitations: { key: { account: t.account }, value: { member: t.account }, ordered: true },
+    /** The accounts that write for a member, beside its own. A row counts only while `owner`, who has added it, owns the member. */
+    writers: { key: { account: t.account }, value: { member: t.account, owner: t.account }, ordered: true },
+    /** The accounts that may apply to join, each with the member that has invited it and that member's owner, as in `writers`. */
+    invitations: { key: { account: t.account }, value: { member: t.account, owner: t.account }, ordered: true },
     added: { key: { member: t.account }, value: { writers: t.u32, invitations: t.u32 }, ordered: true },
   },
   rows: { writers: "operator", invitations: "operator", added: "operator" },

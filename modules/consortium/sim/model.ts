@@ -21,14 +21,15 @@ export const model = {
         invite: decoded(context, "invite", ({ account }) => {
           const member = memberOfSender();
           if (member === undefined) return "notOwner";
-          const ids = context.members.list().map(({ id }) => id);
-          if (ids.includes(tables.invitations.get({ account })?.member as AccountId)) return "ok";
+          const owners = new Map(context.members.list().map(({ id, owner }) => [id, owner]));
+          const row = tables.invitations.get({ account });
+          if (row !== undefined && owners.get(row.member) === row.owner) return "ok";
           if (/^0+$/.test(account)) return "badAccount";
           const { writers, invitations } = addedBy(member);
           if (invitations === 32) return "limitReached";
           context.accounts.open(account);
           tables.added.put({ member }, { writers, invitations: invitations + 1 });
-          tables.invitations.put({ account }, { member });
+          tables.invitations.put({ account }, { member, owner: context.sender.id });
           emit.invited({ member, account });
           return "ok";
         }),
@@ -38,12 +39,13 @@ export const model = {
           if (consent.length !== 64 || !context.verifyEd25519(fromHex(account), concatBytes([TAG, fromHex(member)]), consent))
             return "noConsent";
           const row = tables.writers.get({ account });
-          if (row !== undefined) return row.member === member ? "ok" : "taken";
+          if (row !== undefined && row.member !== member) return "taken";
+          if (row?.owner === context.sender.id) return "ok";
           const { writers, invitations } = addedBy(member);
           if (writers === 4_096) return "limitReached";
           context.accounts.open(account);
           tables.added.put({ member }, { writers: writers + 1, invitations });
-          tables.writers.put({ account }, { member });
+          tables.writers.put({ account }, { member, owner: context.sender.id });
           emit.writerAdded({ member, account });
           return "ok";
         }),

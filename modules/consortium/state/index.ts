@@ -23,7 +23,7 @@ const handlers = implement(consortium, (context: ModuleContext<typeof consortium
     if (added[table] >= LIMITS[table]) return "limitReached";
     if (!accounts.open(account)) return "accountTableFull";
     tables.added.put({ member }, { ...added, [table]: added[table] + 1 });
-    tables[table].put({ account }, { member });
+    tables[table].put({ account }, { member, owner: sender.id });
     emit[table === "writers" ? "writerAdded" : "invited"](row);
     return "ok";
   }
@@ -39,8 +39,9 @@ const handlers = implement(consortium, (context: ModuleContext<typeof consortium
         const member = ownMember();
         if (member === undefined) return "notOwner";
         // OG3: a member that is about to be removed must not take another one's invitation with it.
-        const inviter = tables.invitations.get({ account })?.member;
-        return members.list().some(({ id }) => id === inviter) ? "ok" : add("invitations", { member, account });
+        const row = tables.invitations.get({ account });
+        const isInvited = members.list().some(({ id, owner }) => id === row?.member && owner === row.owner);
+        return isInvited ? "ok" : add("invitations", { member, account });
       }),
       addWriter: decoded(context, "addWriter", ({ account, consent }) => {
         const member = ownMember();
@@ -48,9 +49,9 @@ const handlers = implement(consortium, (context: ModuleContext<typeof consortium
         const hasConsent =
           consent.length === SIGNATURE_BYTES && context.verifyEd25519(fromHex(account), writerConsentBytes(member), consent);
         if (!hasConsent) return "noConsent";
-        const present = tables.writers.get({ account })?.member;
-        if (present === undefined) return add("writers", { member, account });
-        return present === member ? "ok" : "taken";
+        const row = tables.writers.get({ account });
+        if (row !== undefined && row.member !== member) return "taken";
+        return row?.owner === sender.id ? "ok" : add("writers", { member, account });
       }),
       removeWriter: decoded(context, "removeWriter", ({ account }) => {
         const member = ownMember();

@@ -177,6 +177,18 @@ t.test("E13: a new owner takes the member over without the votes that the former
   t.same([isAdmitted(D), vote(F, D, true), isAdmitted(D)], [true, "ok", false]);
 });
 
+t.test("OG3, OG4: writers and invitations end with the owner that has added them, and the new owner can add them again", async (t) => {
+  const { run, call, mayWrite } = found();
+  call(A, "addWriter", { account: WRITER, consent: CONSENT });
+  call(A, "invite", { account: E });
+  const offer = { type: "owner", owner: F };
+  t.same([run.send(A, offer), call(A, "invite", { account: F }), mayWrite(WRITER), run.send(F, offer)], ["ok", "ok", true, "ok"]);
+  t.same([A, WRITER, F].map(mayWrite), [false, false, true]);
+  t.equal(run.send(E, registration(E)), "notMember");
+  t.same([call(F, "addWriter", { account: WRITER, consent: CONSENT }), mayWrite(WRITER)], ["ok", true]);
+  t.same([call(F, "invite", { account: E }), run.send(E, registration(E))], ["ok", "ok"]);
+});
+
 t.test("OG5: a member's invitations are limited, and another one can still invite", async (t) => {
   const { call } = found();
   const results = Array.from({ length: INVITATIONS_MAX + 1 }, (_, index) => call(A, "invite", { account: accountAt(10 + index) }));
