@@ -39,6 +39,11 @@ export const REVISION_5_CHANGES = {
     modules: ["members"],
     without: "An expelled validator still votes, an expelled newcomer can get in later, and a validator can drop the votes against it.",
   },
+  requestsAlwaysRun: {
+    revision: 5,
+    modules: ["members"],
+    without: "A leader can fill its block so that a vote or another request about members fails, and must be signed again.",
+  },
   checkedPages: {
     revision: 5,
     modules: ["kernel"],

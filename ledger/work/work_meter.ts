@@ -226,7 +226,8 @@ export class WorkMeter {
     this.#blockLeft -= Math.min(room, FUEL_GAS_WORK * gas);
   }
 
-  /** GW8: runs a transaction for which the block was charged this much beforehand. The block gets none of it back. */
+  /** GW8: runs a transaction for which the block was charged this much beforehand. The block gets none of it back. The transaction runs
+   *  even if the block has no work left, and the block is charged whatever more it takes (E13). */
   withCharged<R>(work: number, run: () => R): R {
     const [left, kept] = [this.#blockLeft, this.#kept];
     this.#blockLeft += work;

@@ -1,6 +1,7 @@
 /** Work of the kernel and of rent, statements and members that grows with what strangers have put into the state. */
 
 import t from "tap";
+import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { statements } from "../../../exchange/modules/statements/api.ts";
 import { idOf, MemberChain } from "../../../modules/members/test/member_chain.ts";
@@ -71,14 +72,28 @@ t.test("CS2: an eviction is charged for each listed account and each pinned id, 
   t.equal(workOf(1) - one, 4, "the builder and its recipient");
 });
 
-t.test("E13, GW10: a member's request does not run in a block that has no work left for its gas", async (t) => {
-  const chain = new MemberChain({ revision: 1 });
+t.test("E13, GW10: before revision 5, a member's request does not run in a block that has no work left for its gas", async (t) => {
+  for (const revision of [1, 4]) {
+    const { chain, heavy, request } = fullBlockAt(revision);
+    t.same([chain.block([...heavy, request()]), chain.member(1).address], [["ok", "ok", "ok", "blockFull"], ""]);
+    t.same(chain.block([request()]), ["ok"]);
+  }
+});
+
+t.test("E13: from revision 5 on, all requests of a block run, however full it is", async (t) => {
+  const { chain, heavy, request } = fullBlockAt(5);
+  const requests = Array.from({ length: MEMBER_BLOCK_TRANSACTIONS_MAX }, request);
+  t.same(new Set(chain.block([...heavy, ...requests])), new Set(["ok"]));
+  t.not(chain.member(1).address, "");
+});
+
+function fullBlockAt(revision: number) {
+  const chain = new MemberChain({ revision });
   const heavy = [60_000, 60_000, 43_000].map((gas, nonce) => {
     const operations = [transfer(idOf(1), 1n), gasSlot(gas)];
     const payload = { chainId: chain.chainId, sender: idOf(6), nonce, expiryHeight: 100, feeMax: 0n, operations };
     return chain.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
   });
   const request = () => chain.request(1, { type: "address", address: "/ip4/127.0.0.1/tcp/1" });
-  t.same([chain.block([...heavy, request()]), chain.member(1).address], [["ok", "ok", "ok", "blockFull"], ""]);
-  t.same(chain.block([request()]), ["ok"]);
-});
+  return { chain, heavy, request };
+}
