@@ -4,7 +4,7 @@ import { Argument, type Command } from "commander";
 import { verifyAccount } from "../client/account_proof.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { integerOf } from "../command/options.ts";
-import { type JsonChoice, printResult } from "../command/result.ts";
+import { type JsonChoice, describeValue, printResult } from "../command/result.ts";
 import { parseAccount } from "../command/sdk/account.ts";
 import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../command/sdk/node_option.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -43,8 +43,15 @@ export function addQuery(program: Command): void {
       if (kind?.needs !== undefined && name === undefined) throw new CommandFailure("usage", `query ${subject} needs ${kind.needs}`);
       const path = kind?.path(encodeURIComponent(name ?? "")) ?? "";
       const response = await fetchJson(options, options.fast === true ? `${path}?fast=1` : path);
-      printResult(response, { json, text: subject === "status" ? describeStatus(response) : undefined });
+      printResult(response, { json, text: describeResponse(subject, response) });
     });
+}
+
+/** Nobody has paid for a block without a builder, so the text of such a block or of its transactions leaves both out. */
+function describeResponse(subject: string, response: unknown): string | undefined {
+  if (subject === "status") return describeStatus(response);
+  const { builder, paid, ...rest } = Object(response);
+  return paid === "0" && (builder ?? null) === null ? describeValue(rest) : undefined;
 }
 
 interface QueryOptions extends NodeChoice, JsonChoice {

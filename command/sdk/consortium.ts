@@ -1,5 +1,6 @@
 /** What the members of a consortium send to change who belongs to it (OG3, OG4), for the commands and the testnet. */
 
+import { setTimeout as pause } from "node:timers/promises";
 import type { Account } from "../../client/keys.ts";
 import { followOffers } from "../../client/offers.ts";
 import { createRouteCaller } from "../../client/route_caller.ts";
@@ -96,8 +97,14 @@ async function hasSent(account: AccountId, member: MemberAccess): Promise<boolea
   return nonces !== undefined && (nonces.base > 0 || nonces.used.length > 0);
 }
 
+/** Waits for the chain's first block, which enters the founders into the table. Throws CommandFailure. */
 export async function fetchMembers(member: Pick<MemberAccess, "node">) {
-  return answered(await createRouteCaller({ baseUrl: baseUrlOf(member.node), deadlineMs: REQUEST_DEADLINE_MS })(membersRoute, {}), member);
+  const call = createRouteCaller({ baseUrl: baseUrlOf(member.node), deadlineMs: REQUEST_DEADLINE_MS });
+  for (const untilMs = performance.now() + FOLLOWING.deadlineMs; performance.now() < untilMs; await pause(FOLLOWING.pauseMsMax)) {
+    const listed = answered(await call(membersRoute, {}), member);
+    if (listed.members.length > 0) return listed;
+  }
+  throw new CommandFailure("liveness", "the node has no block yet; see `sealstone why`, and run this command again");
 }
 
 /** E14: the members whose votes count. */

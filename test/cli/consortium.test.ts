@@ -245,6 +245,5 @@ t.test("OG1: no command, file, log or page of the run speaks of money", async (t
   // Keys and hashes may spell "fee".
   const lines = [...printed, ...written, page].flatMap((text) => text.replace(/\b[0-9a-f]{8,}\b|\/p2p\/\w+|12D3\w+/g, "").split("\n"));
   t.ok(lines.length > 500 && MONEY.test('"feeAsset": 1'));
-  // `query block` prints the node's JSON, whose fields are the same on every chain.
-  t.match([...new Set(lines.filter((line) => MONEY.test(line)))].join("\n"), /^paid: +0$/);
+  t.same([...new Set(lines.filter((line) => MONEY.test(line)))], []);
 });
