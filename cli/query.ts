@@ -4,7 +4,7 @@ import { Argument, type Command } from "commander";
 import { verifyAccount } from "../client/account_proof.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { integerOf } from "../command/options.ts";
-import { type JsonChoice, describeValue, printResult } from "../command/result.ts";
+import { describeValue, type JsonChoice, printResult } from "../command/result.ts";
 import { parseAccount } from "../command/sdk/account.ts";
 import { answered, fetchJson, lightClientOf, type NodeChoice, nameOf, nodeOption, rpcOf } from "../command/sdk/node_option.ts";
 import type { AccountId } from "../types/ids.ts";

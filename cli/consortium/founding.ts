@@ -95,7 +95,11 @@ export async function writeMemberKeys(
   const own = `${given.address}/p2p/${peerIdOfSeed(keys.nodeSeed)}`;
   const mistake = /\/tcp\/\d+$/.test(given.address) ? whyNoAddress(own) : `"${given.address}" is not like /dns/node.example/tcp/4001`;
   if (mistake !== undefined) throw usageFailure(`--address: ${mistake}`);
-  const member = { address: own, signature: toHex(signEd25519(keys.ed25519Seed, addressSigningBytes(own))), keys: await publicPartOf(keys, 1) };
+  const member = {
+    address: own,
+    signature: toHex(signEd25519(keys.ed25519Seed, addressSigningBytes(own))),
+    keys: await publicPartOf(keys, 1),
+  };
   writeNew(directory, [
     { path: "keys.json", text: await keyFileText(keys, passphrase, { cost }), isSecret: true },
     { path: "member.json", text: jsonText(member) },
@@ -132,7 +136,8 @@ export async function foundConsortium(memberFiles: readonly string[], options: F
   });
   const charter = { genesis, addresses: members.map((member) => member.address), signatures: members.map((member) => member.signature) };
   const edited = unsignedAddressIn(charter);
-  if (edited >= 0) throw usageFailure(`${memberFiles[edited]} was edited: its keys have not signed its address; ask its organisation for the original`);
+  if (edited >= 0)
+    throw usageFailure(`${memberFiles[edited]} was edited: its keys have not signed its address; ask its organisation for the original`);
   return charter;
 }
 
@@ -141,7 +146,9 @@ export async function foundConsortium(memberFiles: readonly string[], options: F
 function unsignedAddressIn({ genesis, addresses, signatures }: Charter): number {
   return genesis.validators.findIndex(({ ed25519PublicKey }, index) => {
     const [text, signed] = [addresses[index], signatures[index]];
-    return text === undefined || signed === undefined || !verifyEd25519(fromHex(ed25519PublicKey), addressSigningBytes(text), fromHex(signed));
+    return (
+      text === undefined || signed === undefined || !verifyEd25519(fromHex(ed25519PublicKey), addressSigningBytes(text), fromHex(signed))
+    );
   });
 }
 
@@ -194,7 +201,8 @@ async function genesisOf({ name, sealed, founders, applicationFile, planned, tim
   return { ...genesis, private: true };
 }
 
-export const charterText = ({ genesis, addresses, signatures }: Charter): string => jsonText({ addresses, signatures, genesis: genesisToFile(genesis) });
+export const charterText = ({ genesis, addresses, signatures }: Charter): string =>
+  jsonText({ addresses, signatures, genesis: genesisToFile(genesis) });
 
 export async function readCharter(path: string): Promise<Charter> {
   const { addresses, signatures, genesis: json } = await readJsonFile(path, "consortium", charterSchema, warn);
@@ -202,7 +210,8 @@ export async function readCharter(path: string): Promise<Charter> {
   if (!isConsortium(genesis) || addresses.length !== genesis.validators.length)
     throw usageFailure(`${path} was not written by \`sealstone consortium found\`, or has been changed since`);
   const edited = unsignedAddressIn({ genesis, addresses, signatures });
-  if (edited >= 0) throw usageFailure(`${path} was edited: its founder has not signed the address ${addresses[edited]}; have the file made again`);
+  if (edited >= 0)
+    throw usageFailure(`${path} was edited: its founder has not signed the address ${addresses[edited]}; have the file made again`);
   // The chain id does not cover this mark, so whoever passes the file on could remove it.
   return { genesis: { ...genesis, private: true }, addresses, signatures };
 }

@@ -109,7 +109,9 @@ export async function fetchMembers(member: Pick<MemberAccess, "node">) {
 
 /** E14: the members whose votes count. */
 export const votersIn = ({ members }: Awaited<ReturnType<typeof fetchMembers>>): readonly AccountId[] =>
-  members.flatMap((each) => (isVoter({ ...each, isAdmitted: each.isAdmitted === true }, { isConsortium: true }) ? (each.member as AccountId) : []));
+  members.flatMap((each) =>
+    isVoter({ ...each, isAdmitted: each.isAdmitted === true }, { isConsortium: true }) ? (each.member as AccountId) : [],
+  );
 
 export async function sendRequest(member: MemberAccess, operation: MemberOperation): Promise<void> {
   await submit(member, signRequest(member.account, { ...(await envelopeOf(member)), operation }));

@@ -26,7 +26,10 @@ export const MEMBER_CODE_DESCRIPTIONS: Readonly<Record<MemberCodeName, CodeDescr
     "Let `sealstone validator` make the request where the key file is.",
   ),
   keyInUse: describe("Another member has one of these keys, or it was convicted.", "Make new keys."),
-  notSeated: describe("The sender's member has no vote: it is not active, or it was expelled.", "Wait until the member is admitted and active."),
+  notSeated: describe(
+    "The sender's member has no vote: it is not active, or it was expelled.",
+    "Wait until the member is admitted and active.",
+  ),
   memberTableFull: describe("The chain holds no more members.", "Try again when one has gone."),
   memberJailed: describe("The member was convicted less than `jailMs` ago.", "Wait until that time is over, and ask with new keys."),
   otherAdmission: describe(

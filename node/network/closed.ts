@@ -51,10 +51,7 @@ export function closedOptionsOf(
 
 /** OG9: whether the peer is the node of an organisation that the members have admitted, and that is no validator now. A founder's
  *  first address is in the configuration, and any other one on the chain. */
-export function isOfMember(
-  peer: { readonly id: string; readonly key: string | undefined },
-  { members, genesis, peers }: Known,
-): boolean {
+export function isOfMember(peer: { readonly id: string; readonly key: string | undefined }, { members, genesis, peers }: Known): boolean {
   const hasPeerId = (address: string): boolean => address.endsWith(`/p2p/${peer.id}`);
   const founder = peers.find(({ addresses }) => addresses.some(hasPeerId))?.validator;
   const founderId = founder === undefined ? undefined : genesis.validators[founder]?.ed25519PublicKey;

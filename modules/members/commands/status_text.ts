@@ -38,7 +38,10 @@ export function describeMembers(json: unknown): string | undefined {
   return `${heading} This node is ${role}.\n\n${table}`;
 }
 
-function stateOf({ member, offeredTo, isAdmitted, leavingMs, convictedMs, absentMs }: Status["members"][number], { seats, next }: Status): string {
+function stateOf(
+  { member, offeredTo, isAdmitted, leavingMs, convictedMs, absentMs }: Status["members"][number],
+  { seats, next }: Status,
+): string {
   const index = seats.findIndex((seat) => seat.member === member);
   const isNext = next?.seats.some((seat) => seat.member === member) === true;
   const role = index >= 0 ? `validator ${index}` : isNext ? "joining" : "candidate";

@@ -51,7 +51,10 @@ export class MemberModel {
   /** The validators of the current set and of the pending next set. */
   #seats: readonly Validator[] = [];
 
-  constructor({ parameters, isConsortium }: { readonly parameters: MembersParameters; readonly isConsortium: boolean }, provenUnder: (violationReport: ViolationReport) => string | undefined) {
+  constructor(
+    { parameters, isConsortium }: { readonly parameters: MembersParameters; readonly isConsortium: boolean },
+    provenUnder: (violationReport: ViolationReport) => string | undefined,
+  ) {
     assert(parameters.bondMin === undefined, "scenarios give seats by votes");
     this.#parameters = parameters;
     this.#isConsortium = isConsortium;

@@ -5,7 +5,15 @@ import { fromHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, TimestampMs } from "../../../types/ids.ts";
 import { type KeyChange, keyProofBytes, type MemberRequest } from "../../../types/members/member_request.ts";
-import { type AdmissionVote, ANY_STORE, FIRST_STANDING, isNewcomer, MEMBERS_MAX, type Member, sharesKey } from "../../../types/members/members.ts";
+import {
+  type AdmissionVote,
+  ANY_STORE,
+  FIRST_STANDING,
+  isNewcomer,
+  MEMBERS_MAX,
+  type Member,
+  sharesKey,
+} from "../../../types/members/members.ts";
 import { OPERATION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import type { Validator } from "../../../types/votes/validator_set.ts";
 import { MEMBER_CODES } from "../codes.ts";
@@ -25,7 +33,11 @@ export class MemberExecutor {
   readonly #slashing: MemberSlashing;
   readonly #votes: MemberVotes;
 
-  constructor(members: MemberStore, parts: { readonly bonds: MemberBonds; readonly slashing: MemberSlashing; readonly votes: MemberVotes }, rules: MemberRules) {
+  constructor(
+    members: MemberStore,
+    parts: { readonly bonds: MemberBonds; readonly slashing: MemberSlashing; readonly votes: MemberVotes },
+    rules: MemberRules,
+  ) {
     this.#bonds = parts.bonds;
     this.#slashing = parts.slashing;
     this.#votes = parts.votes;

@@ -1,11 +1,11 @@
 /** Work of the kernel and of rent, statements and members that grows with what strangers have put into the state. */
 
 import t from "tap";
-import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { statements } from "../../../exchange/modules/statements/api.ts";
 import { idOf, MemberChain } from "../../../modules/members/test/member_chain.ts";
 import { gasSlot, MOVEMENT_WORK, STATEMENT_WORK } from "../../../types/fees/work.ts";
+import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../../types/members/members.ts";
 import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
 import { rent } from "../../../types/rent/rent.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
