@@ -18,6 +18,8 @@ import { WINDOW_HEIGHTS } from "../chaos/checks/window.ts";
 import { exceptWrongResults } from "../chaos/checks/wrong_results.ts";
 import type { SimulatedModule } from "../chaos/module_sim.ts";
 import type { Tally } from "../chaos/modules/tally.ts";
+import { canShrinkToThree } from "../chaos/modules/consortium_run.ts";
+import { isConsortiumRun } from "../chaos/workload/genesis.ts";
 import { lastingHonest, nodeCountOf, sparedByEverySet } from "../chaos/scenario/check.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
 import { nodesOfValidator } from "../chaos/scenario/signer_plan.ts";
@@ -354,7 +356,7 @@ export class ClusterRun {
     const lasting = lastingHonest(this.#scenario).filter((validator) => !this.#faults.taken.has(validator));
     const stream = createStream(seed, "core");
     const candidates = stream.shuffled([...this.#fixture.checked.honest].filter((validator) => lasting.includes(validator)));
-    const isAll = stream.chance(0.5);
+    const isAll = stream.chance(0.5) || (isConsortiumRun(this.#scenario) && canShrinkToThree(this.#scenario));
     const core: number[] = [];
     const isEnough = (): boolean =>
       members === undefined ? isQuorumOf(core, weights) : weights.length - core.length <= sparedByEverySet(members);

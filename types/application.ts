@@ -137,6 +137,8 @@ export interface EpochActivation {
   readonly fromHeight: number;
   /** A block may hold transactions about the validator set only if its header names this executed height or a later one. */
   readonly executedHeightMin: number;
+  /** E16: an expulsion may shrink a set of four to three. Only a consortium sets it. */
+  readonly canExpelToThree?: true;
   readonly parameters: MembersParameters;
 }
 

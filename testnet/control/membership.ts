@@ -10,7 +10,6 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { isConsortium } from "../../crypto/planned_consortium.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
-import { ACTIVE_MIN } from "../../types/members/members.ts";
 import type { NetworkFiles } from "../network/network_files.ts";
 import { TESTNET_PASSPHRASE } from "../network/parameters.ts";
 import type { ServingValidator } from "../processes/cluster.ts";
@@ -23,7 +22,7 @@ export interface MembershipCommand {
 const CHANGE_DEADLINE_MS = 60_000;
 const POLL_MS = 100;
 
-/** Resolves when the validator set has changed, or when only a successor is missing for that. Throws CommandFailure. */
+/** Resolves when the validator set has changed. Throws CommandFailure. */
 export async function changeMembers(
   { type, validator }: MembershipCommand,
   { files, seats: weights }: { readonly files: NetworkFiles | undefined; readonly seats: number[] },
@@ -53,8 +52,6 @@ export async function changeMembers(
   const candidate = await candidateOf(keys, { chainId, address: listen[0] ?? "" });
   for (const voter of voters)
     await (type === "admit" ? admit(voter, candidate) : sendRequest(voter, { type: "approve", member: id, isExpulsion: true }));
-  if (type === "remove" && seats.length <= ACTIVE_MIN)
-    return `node ${validator} can no longer write, and stays a validator until it has a successor`;
   for (const untilMs = performance.now() + CHANGE_DEADLINE_MS; performance.now() < untilMs; await pause(POLL_MS)) {
     const seen = await Promise.all(voters.map(fetchMembers));
     if (seen.some((each) => isSeated(id, each.seats) !== (type === "admit"))) continue;

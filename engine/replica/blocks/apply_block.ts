@@ -203,7 +203,9 @@ export function applyToEpochs(
 function epochBlockOf(application: ApplicationView, header: BlockHeader, answers: readonly SignedReadinessProof[]): EpochBlock {
   const changes = application.query("changesAt", application.height);
   const { answeredAbsence: isAnswerAwaited, lastingExpulsions: isExpulsionLasting, recordedVotes: areVotesRecorded } = changes;
-  return { header, answers, members: application.query("candidates").all, isAnswerAwaited, isExpulsionLasting, areVotesRecorded };
+  const { all: members, activation } = application.query("candidates");
+  const canExpelToThree = activation?.canExpelToThree === true;
+  return { header, answers, members, isAnswerAwaited, isExpulsionLasting, areVotesRecorded, canExpelToThree };
 }
 
 /** Positions of the sealed lane in execution order; under rules 1 that is block order. */

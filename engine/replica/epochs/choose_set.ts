@@ -2,7 +2,7 @@
  *
  *  Members that want or have to leave are removed first. Then key rotations and new members are applied in order of request, repeatedly,
  *  until no change fits. A set fits if it works without all its new validators, the old set works without all that left, and it does not
- *  shrink below four. */
+ *  shrink below four. Only an expulsion from a consortium may leave three. */
 
 import type { AccountId } from "../../../types/ids.ts";
 import { type AdmissionVote, isBarred, type Member, type MembersParameters } from "../../../types/members/members.ts";
@@ -33,6 +33,8 @@ export interface Choice {
   readonly isExpulsionLasting?: boolean | undefined;
   /** E14: the table has recorded every decision, so no votes are counted here. */
   readonly areVotesRecorded?: boolean | undefined;
+  /** E16: an expelled validator leaves a set of four without a successor. */
+  readonly canExpelToThree?: boolean | undefined;
   /** E43: only removes slashed members. */
   readonly isSlashedOnly?: boolean;
 }
@@ -77,7 +79,7 @@ function chooseByWorth(choice: Choice, worth: ReadonlyMap<AccountId, number>): r
   function take(...changes: readonly Change[]): boolean {
     const next = changes.reduce((before, change) => change.apply(before), chosen);
     const isWeaker = changes.some(({ type }) => type === "absence") && faultsOf(next.length) < faultsOf(present.length);
-    if (isWeaker || !isFit(next, choice) || !isFitByWeight(weighed(next, worth), present)) return false;
+    if (isWeaker || !isFit(next, changes, choice) || !isFitByWeight(weighed(next, worth), present)) return false;
     if (!hasQuorumWithoutSilent(weighed(next, worth), choice)) return false;
     chosen = next;
     for (const change of changes) waiting.delete(change);
@@ -109,6 +111,7 @@ interface Change {
   readonly rank: number;
   readonly atMs: number;
   readonly member: AccountId;
+  readonly isExpulsion?: boolean;
   readonly apply: (chosen: readonly Validator[]) => readonly Validator[];
 }
 
@@ -139,8 +142,9 @@ function changesOf(choice: Choice): readonly Change[] {
       return { type: "rotation", ...coming, apply: (chosen) => chosen.map((validator) => (validator === active ? seat : validator)) };
     }
     const apply: Change["apply"] = (chosen) => chosen.filter((validator) => validator !== active);
-    if (convictedMs > 0) return { type: "going", rank: 0, atMs: convictedMs, apply };
-    if (isGoing) return { type: "going", rank: 1, atMs: leavingMs > 0 ? leavingMs : (expelledMs ?? requestedMs), apply };
+    if (convictedMs > 0) return { type: "going", rank: 0, atMs: convictedMs, isExpulsion: wasExpelled, apply };
+    const goingMs = leavingMs > 0 ? leavingMs : (expelledMs ?? requestedMs);
+    if (isGoing) return { type: "going", rank: 1, atMs: goingMs, isExpulsion: wasExpelled, apply };
     if (answerWait !== undefined && mayStillAnswer(member, parameters, { ...answerWait, nowMs })) return undefined;
     return absentMs > 0 ? { type: "absence", rank: 1, atMs: absentMs, apply } : undefined;
   }
@@ -177,8 +181,9 @@ function hasQuorumWithoutSilent(next: readonly Validator[], { observed }: Choice
   return observed === undefined || haveQuorum(next, ({ ed25519PublicKey }) => !observed.silent.has(ed25519PublicKey));
 }
 
-function isFit(next: readonly Validator[], { present, parameters }: Choice): boolean {
-  const countMin = Math.min(ACTIVE_VALIDATORS_MIN, present.length);
+function isFit(next: readonly Validator[], changes: readonly Change[], { present, parameters, canExpelToThree }: Choice): boolean {
+  const mayLeaveThree = canExpelToThree === true && changes.some(({ isExpulsion }) => isExpulsion === true);
+  const countMin = Math.min(mayLeaveThree ? ACTIVE_VALIDATORS_MIN - 1 : ACTIVE_VALIDATORS_MIN, present.length);
   if (next.length < countMin || next.length > Math.max(parameters.seatsMax, present.length)) return false;
   const keys = new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey));
   return keys.size === next.length;

@@ -36,6 +36,8 @@ export interface EpochBlock {
   readonly isExpulsionLasting?: boolean;
   /** E14: the same for `recordedVotes`. */
   readonly areVotesRecorded?: boolean;
+  /** E16: the chain is a consortium. */
+  readonly canExpelToThree?: boolean;
 }
 
 export interface EpochMachine {
@@ -199,7 +201,7 @@ export function createEpochMachine(options: {
 
   /** E1: selects the next validator set if a change is requested and due. */
   function selectSetIfDue(block: EpochBlock, observed: Readiness | undefined): void {
-    const { header, members, isAnswerAwaited, isExpulsionLasting, areVotesRecorded } = block;
+    const { header, members, isAnswerAwaited, isExpulsionLasting, areVotesRecorded, canExpelToThree } = block;
     const { height, timeMs } = header;
     if (state.selection !== undefined || timeMs < state.retryMs) return;
     const choose = timeMs < state.startMs + parameters().epochMsMin ? chooseValidatorsEarly : chooseValidators;
@@ -215,6 +217,7 @@ export function createEpochMachine(options: {
       answerWait: isAnswerAwaited === true ? { height } : undefined,
       isExpulsionLasting,
       areVotesRecorded,
+      canExpelToThree,
       isEndDue: rules2 !== undefined && rules2.keyHolders === undefined,
     });
     if (chosen === undefined) return;
@@ -291,7 +294,7 @@ export function createEpochMachine(options: {
  *  shields a slashed member by withholding a proof. Undefined if nobody can be removed, or if those validators are no quorum. */
 function removalOfSlashed(
   set: ValidatorSet,
-  { header: { timeMs }, members, isExpulsionLasting, areVotesRecorded }: EpochBlock,
+  { header: { timeMs }, members, isExpulsionLasting, areVotesRecorded, canExpelToThree }: EpochBlock,
   parameters: MembersParameters,
 ): SetSelection | undefined {
   const losing = new Set(members.filter(({ lostTurns }) => lostTurns > 0).map(({ id }) => id));
@@ -309,6 +312,7 @@ function removalOfSlashed(
     observed,
     isExpulsionLasting,
     areVotesRecorded,
+    canExpelToThree,
     isSlashedOnly: true,
   });
   if (validators === undefined) return undefined;

@@ -21,6 +21,8 @@ interface ChangeRequest {
   /** Undefined for a removal. */
   readonly seat: Validator | undefined;
   readonly isAbsence?: boolean;
+  /** E16: the removal of a member that a consortium has expelled, which may leave three validators. */
+  readonly isUrgent?: boolean;
 }
 
 interface SetSelection {
@@ -51,6 +53,7 @@ export class EpochModel {
   keepsExpulsions = false;
   /** E14: cleared from the block after the one that brought `recordedVotes`. */
   countsVotes = true;
+  isConsortium = false;
   readonly #parameters: MembersParameters;
   readonly #keygen: Keygen | undefined;
   readonly #custody: Custody | undefined;
@@ -253,11 +256,12 @@ export class EpochModel {
     const isTrusted = voided === undefined || hasKey(voided.proven, seat);
     if (mayCome && isTrusted && (!isSeated || missingFrom([seat], present).length > 0)) return { member, turn: [2, queuedMs], seat };
     if (!isSeated) return undefined;
-    if (convictedMs > 0) return { member, turn: [0, convictedMs], seat: undefined };
+    const isUrgent = this.isConsortium && wasExpelled;
+    if (convictedMs > 0) return { member, turn: [0, convictedMs], seat: undefined, isUrgent };
     const { answerMs, absenceHeights } = this.#parameters;
     const isEarly = nowMs - absentMs < answerMs || this.#height - row.lostHeight < Math.floor((9 * absenceHeights) / 8);
     const sinceMs = goingMs ?? (this.awaitsAnswers && isEarly ? 0 : absentMs);
-    return sinceMs === 0 ? undefined : { member, turn: [1, sinceMs], seat: undefined, isAbsence: goingMs === undefined };
+    return sinceMs === 0 ? undefined : { member, turn: [1, sinceMs], seat: undefined, isAbsence: goingMs === undefined, isUrgent };
   }
 }
 
@@ -271,7 +275,7 @@ function grant(
   function isGranted(...tried: readonly ChangeRequest[]): boolean {
     const next = tried.reduce(withWish, seats);
     const fits = [
-      next.length >= Math.min(4, present.length) && next.length <= Math.max(seatsMax, present.length),
+      next.length >= Math.min(tried.some(({ isUrgent }) => isUrgent) ? 3 : 4, present.length) && next.length <= Math.max(seatsMax, present.length),
       missingFrom(next, present).length <= faults(next) && missingFrom(present, next).length <= faults(present),
       faults(next) >= faults(present) || !tried.some(({ isAbsence }) => isAbsence),
       new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey)).size === next.length,

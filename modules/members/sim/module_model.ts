@@ -30,7 +30,8 @@ export function createMembersModel({ genesis, run, kernel }: ModelContext): Modu
     parameters,
     keygen,
   );
-  const members = new MemberModel({ parameters, isConsortium: isConsortium(genesis) }, ({ evidence, set }) => {
+  epochs.isConsortium = isConsortium(genesis);
+  const members = new MemberModel({ parameters, isConsortium: epochs.isConsortium }, ({ evidence, set }) => {
     const validators = validatorSetContext(set);
     const offender = validateEvidence(evidence, { ...cluster, validators, domain: domainOf(cluster.chainId, validators) });
     return offender === undefined ? undefined : validators.hash;

@@ -20,7 +20,7 @@ import { REQUEST_GAS } from "../api.ts";
 /** A store id that no node has. */
 const LOST_STORE = "e".repeat(32) as StoreId;
 const AGAIN_US = 500_000;
-/** No validator set shrinks below this size (E16). */
+/** No validator set shrinks below this size, except by an expulsion from a consortium (E16). */
 const ACTIVE_VALIDATORS_MIN = 4;
 
 type Keys = Pick<WorkloadContext, "scenario" | "ed25519">;
@@ -107,7 +107,9 @@ function startOwners(context: WorkloadContext & { readonly keyChangeOf: KeyChang
   function isOwed(change: MemberChange): boolean {
     const isActive = seats.includes(change.validator);
     if (change.type === "join") return !isActive && lasting.includes(change.validator);
+    if (change.type === "expel" && isConsortiumRun(scenario)) return isActive && seats.length >= ACTIVE_VALIDATORS_MIN;
     if (change.type !== "rotate") return isActive && seats.length > ACTIVE_VALIDATORS_MIN;
+    if (seats.length < ACTIVE_VALIDATORS_MIN) return false;
     // A member whose former keys have equivocated may be slashed before its rotation.
     const isHonest = !scenario.byzantine.some(({ validator }) => validator === change.validator);
     return !named.has(change.to) && lasting.includes(change.to) && isHonest && !rolledBack.includes(change.validator);

@@ -47,7 +47,8 @@ function open(context: Context): ModuleStore {
     inherit: ({ candidates }) => returnInheritedBonds(ledger, candidates, genesis.parameters.feeAsset),
     findPlanError: (upgraded) => findPlanError(upgraded, configured),
     start(reader, declared) {
-      store.activation = epochActivationOf(configured, planned());
+      const activation = epochActivationOf(configured, planned());
+      store.activation = activation && isConsortium(genesis) ? { ...activation, canExpelToThree: true } : activation;
       return { queries: { candidates: () => store }, ...hooksOf(context, store, { markAt, reader, work: declared.workOf(api) }) };
     },
   };

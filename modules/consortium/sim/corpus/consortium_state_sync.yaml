@@ -1,5 +1,5 @@
-# An organisation that starts late is admitted, and loads a snapshot. A founder is expelled while the set still needs it as a
-# validator, and must stop writing at once, with its writers.
+# An organisation that starts late is admitted, and loads a snapshot. Before that a founder is expelled, which leaves three
+# validators. It must stop writing at once, with its writers.
 # Covers: OG2, OG3, OG4, OG8
 # yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
 version: 1

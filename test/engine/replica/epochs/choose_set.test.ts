@@ -63,6 +63,7 @@ const admitted = (number: number, by = all(4)): Member => memberOf(number, { adm
 const convicted = { convictedMs: 100, isAdmitted: true };
 const absent = { absentMs: 100, isAdmitted: true };
 const expelled = memberOf(2, { isSeated: true, isAdmitted: false, expelling: admissionVotesOf([1, 3, 4], NOW_MS - 1_000) });
+const IN_CONSORTIUM = { isExpulsionLasting: true, areVotesRecorded: true, canExpelToThree: true };
 const byBonds = { parameters: { ...PARAMETERS, bondMin: 10n } };
 
 const CASES: readonly (readonly [string, readonly number[] | undefined, readonly number[] | undefined])[] = [
@@ -102,6 +103,13 @@ const CASES: readonly (readonly [string, readonly number[] | undefined, readonly
   ["E23: an absent member may move to another machine", choose(4, [memberOf(2, { ...absent, keys: keysOf(7) })]), all(4)],
   ["E23: who is back needs no voices", choose(4, [memberOf(8, absent), memberOf(9, { isAdmitted: true })]), [1, 2, 3, 4, 9]],
   ["E14: where the ledger records decisions, votes alone admit nobody", choose(4, [admitted(9)], { areVotesRecorded: true }), undefined],
+  ["E16: a consortium of four expels without a successor", choose(4, [expelled], IN_CONSORTIUM), [1, 3, 4]],
+  ["E16: any other set of four waits for one", choose(4, [expelled], { isExpulsionLasting: true }), undefined],
+  ["E16: a successor comes in the same step", choose(4, [expelled, memberOf(9, { isAdmitted: true })], IN_CONSORTIUM), [1, 3, 4, 9]],
+  ["E16: a consortium of four keeps a member that leaves", choose(4, [memberOf(1, leaving)], IN_CONSORTIUM), undefined],
+  ["E16: a consortium of four keeps a slashed member", choose(4, [memberOf(1, convicted)], IN_CONSORTIUM), undefined],
+  ["E16: a consortium of three never shrinks", choose(3, [expelled], IN_CONSORTIUM), undefined],
+  ["E15: five lose one expelled member at a time", choose(5, [expelled, memberOf(3, { isSeated: true })], IN_CONSORTIUM), [1, 3, 4, 5]],
   ["E14: an expulsion outlasts its votes", choose(4, [expelled, admitted(9)], { isExpulsionLasting: true }), [1, 3, 4, 9]],
   ["E14: before revision 4 it does not", choose(4, [expelled, admitted(9)]), [1, 2, 3, 4, 9]],
   ["E14: with bonds, who has one comes", choose(4, [memberOf(8, { weight: 0 }), memberOf(9)], byBonds), [1, 2, 3, 4, 9]],
