@@ -4,6 +4,7 @@
 import { toHex } from "../../types/bytes.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { TraceEventOf } from "../trace/events.ts";
+import { isConsortiumRun } from "../workload/genesis.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createEpochChecks } from "./epochs.ts";
 import { reporterOf } from "./violations.ts";
@@ -12,16 +13,16 @@ const reportViolation = reporterOf("sealedLane", "safety");
 
 export function createBoundariesChecker(
   { honest, ed25519PublicKeys, window }: CheckedCluster,
-  { members }: Pick<Scenario, "members">,
+  scenario: Pick<Scenario, "members" | "modules">,
 ): Checker {
-  const genesis = ed25519PublicKeys.slice(0, members?.seats).map((key) => ({ ed25519PublicKey: toHex(key) }));
+  const genesis = ed25519PublicKeys.slice(0, scenario.members?.seats).map((key) => ({ ed25519PublicKey: toHex(key) }));
   let found: Omit<Violation, "atUs"> | undefined;
   const check = createEpochChecks(
     (violation) => {
       found ??= violation;
     },
     genesis,
-    window,
+    { expiry: window, isConsortium: isConsortiumRun(scenario) },
   );
   const sealedHeights = new Set<number>();
 

@@ -17,8 +17,12 @@ const faults = (count: number): number => Math.floor((count - 1) / 3);
 
 type NamedValidator = Pick<Validator, "ed25519PublicKey" | "seat">;
 
-/** `genesis`: the first set. */
-export function createEpochChecks(report: Report, genesis: readonly NamedValidator[], expiry?: Expiry): (event: TraceEvent) => void {
+/** `genesis`: the first set. E16: only a consortium may shrink to three, and the auditor's model checks that an expulsion is the cause. */
+export function createEpochChecks(
+  report: Report,
+  genesis: readonly NamedValidator[],
+  { expiry, isConsortium = false }: { readonly expiry?: Expiry | undefined; readonly isConsortium?: boolean } = {},
+): (event: TraceEvent) => void {
   /** By height. */
   const blocks = new RecentMap<number, { readonly hash: string; readonly by: number }>(ANY_COUNT, expiry);
   /** By epoch: the closing block and the set that comes next. */
@@ -73,7 +77,8 @@ export function createEpochChecks(report: Report, genesis: readonly NamedValidat
     if (present === undefined) return;
     const newcomers = next.filter((seat) => !present.includes(seat)).length;
     const gone = present.filter((seat) => !next.includes(seat)).length;
-    const isFit = next.length >= Math.min(4, present.length) && newcomers <= faults(next.length) && gone <= faults(present.length);
+    const countMin = Math.min(isConsortium ? 3 : 4, present.length);
+    const isFit = next.length >= countMin && newcomers <= faults(next.length) && gone <= faults(present.length);
     if (!isFit)
       unsafe(
         "validity",
