@@ -1,4 +1,4 @@
-# Four members with sealed writes expel a hostile one, and have no successor. The three others must go on without it, also after one
+# Four members expel a hostile one, and have no successor. The three others must take the sealing key over and go on, also after one
 # of them restarts.
 # Covers: E16, OG2
 # yaml-language-server: $schema=../../../../chaos/scenario/scenario.schema.json
