@@ -17,9 +17,8 @@ import { createSubjectCounter, type SubjectCounter } from "../chaos/checks/subje
 import { WINDOW_HEIGHTS } from "../chaos/checks/window.ts";
 import { exceptWrongResults } from "../chaos/checks/wrong_results.ts";
 import type { SimulatedModule } from "../chaos/module_sim.ts";
-import type { Tally } from "../chaos/modules/tally.ts";
 import { canShrinkToThree } from "../chaos/modules/consortium_run.ts";
-import { isConsortiumRun } from "../chaos/workload/genesis.ts";
+import type { Tally } from "../chaos/modules/tally.ts";
 import { lastingHonest, nodeCountOf, sparedByEverySet } from "../chaos/scenario/check.ts";
 import type { Scenario } from "../chaos/scenario/manifest.ts";
 import { nodesOfValidator } from "../chaos/scenario/signer_plan.ts";
@@ -32,6 +31,7 @@ import type { Check, FaultEffects } from "../chaos/verdict/verdict.ts";
 import { createAuditor } from "../chaos/workload/auditor.ts";
 import { followsKeygen } from "../chaos/workload/auditor_options.ts";
 import type { Fixture } from "../chaos/workload/fixture.ts";
+import { isConsortiumRun } from "../chaos/workload/genesis.ts";
 import { changeOf } from "../chaos/workload/key_change.ts";
 import type { Scheduler } from "../chaos/workload/scheduler.ts";
 import { createSealedTruths } from "../chaos/workload/sealed_truths.ts";

@@ -25,7 +25,9 @@ export function canShrinkToThree(scenario: Scenario): boolean {
 function keepsFaultyValidator(scenario: Scenario): boolean {
   const lasting = lastingHonest(scenario);
   const isExpelled = (index: number) => scenario.members?.changes.some(({ type, validator }) => type === "expel" && validator === index);
-  return lastingAtWorst(scenario).length < lasting.length || scenario.weights.some((_, index) => !lasting.includes(index) && !isExpelled(index));
+  return (
+    lastingAtWorst(scenario).length < lasting.length || scenario.weights.some((_, index) => !lasting.includes(index) && !isExpelled(index))
+  );
 }
 
 /** What the scenario has that a consortium cannot. */
@@ -41,7 +43,8 @@ export function obstaclesToConsortium(scenario: Scenario): readonly string[] {
     "workload.squatter": workload.squatter,
     "workload.consistency": workload.consistency,
     "weights other than 1": weights.find((weight) => weight !== 1),
-    "a faulty validator among the three that an expulsion may leave": (canShrinkToThree(scenario) && keepsFaultyValidator(scenario)) || undefined,
+    "a faulty validator among the three that an expulsion may leave":
+      (canShrinkToThree(scenario) && keepsFaultyValidator(scenario)) || undefined,
   };
   return Object.entries(has).flatMap(([name, value]) => (value === undefined ? [] : name));
 }

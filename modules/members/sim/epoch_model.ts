@@ -275,7 +275,8 @@ function grant(
   function isGranted(...tried: readonly ChangeRequest[]): boolean {
     const next = tried.reduce(withWish, seats);
     const fits = [
-      next.length >= Math.min(tried.some(({ isUrgent }) => isUrgent) ? 3 : 4, present.length) && next.length <= Math.max(seatsMax, present.length),
+      next.length >= Math.min(tried.some(({ isUrgent }) => isUrgent) ? 3 : 4, present.length) &&
+        next.length <= Math.max(seatsMax, present.length),
       missingFrom(next, present).length <= faults(next) && missingFrom(present, next).length <= faults(present),
       faults(next) >= faults(present) || !tried.some(({ isAbsence }) => isAbsence),
       new Set(next.map(({ ed25519PublicKey }) => ed25519PublicKey)).size === next.length,
