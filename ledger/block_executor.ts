@@ -297,10 +297,17 @@ export class BlockExecutor {
       else if (transactions.locate?.(position, span) === true && span.bytes[span.start] === TRANSACTION_KINDS.open) {
         hashes ??= hashesOf(transactions);
         outcomes.push(executor.executeOpen(span, hashes, position, gas?.[position]));
-      } else outcomes.push(executor.outcomeOf(transactions.at(position) as ParsedTransaction));
+      } else outcomes.push(this.#executeParsed(transactions.at(position) as ParsedTransaction));
       used[position] = work.spent - before;
     }
     return outcomes;
+  }
+
+  /** E13: a request about members always runs. A block has few, and a newcomer to a consortium cannot sign a second one (OG3). */
+  #executeParsed(transaction: ParsedTransaction): Outcome {
+    const run = (): Outcome => this.transactions.outcomeOf(transaction);
+    const mustRun = transaction.changesCandidates === true && this.#state.changes.requestsAlwaysRun;
+    return mustRun ? this.runtime.frame.work.withCharged(0, run) : run();
   }
 
   /** Executes a transaction whose proof is on the block's proof list (GW8). */

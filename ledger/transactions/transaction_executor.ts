@@ -170,12 +170,6 @@ export class TransactionExecutor {
       this.#reader.load(transaction);
       return this.#executeLoaded();
     }
-    const run = (): Outcome => this.#executeBy(handler, transaction);
-    // E13: a block has few requests about members, and a newcomer to a consortium cannot sign a second one (OG3).
-    return transaction.changesCandidates === true && this.#state.changes.requestsAlwaysRun ? this.#work.withCharged(0, run) : run();
-  }
-
-  #executeBy(handler: TransactionHandler, transaction: ParsedTransaction): Outcome {
     const charged = handler.envelopeOf === undefined ? "ok" : this.charge(transaction, handler.envelopeOf(transaction));
     if (charged !== "ok") return NOT_RUN[charged];
     this.#work.begin(gasOf(transaction, this.meter.weights));
