@@ -127,7 +127,7 @@ function signerOf({ chainId, expiryHeight }: { readonly chainId: ChainId; readon
 }
 
 /** Replaces each signature with one that is valid only in this group. */
-function signTogether(transactions: readonly Uint8Array[], { sign }: Actor): void {
+export function signTogether(transactions: readonly Uint8Array[], { sign }: Actor): void {
   const signatures = transactions.map((bytes) => sign(messageInGroup(bytes, transactions)));
   for (const [index, bytes] of transactions.entries()) bytes.set(signatures[index] as Uint8Array, SIGNATURE_AT);
 }

@@ -7,11 +7,13 @@ import type { TraceEvent } from "../../chaos/trace/events.ts";
 import { createStream } from "../../chaos/trace/streams.ts";
 import type { Fixture } from "../../chaos/workload/fixture.ts";
 import { type Actor, FEE_ASSET } from "../../chaos/workload/genesis.ts";
+import { signTogether } from "../../chaos/workload/searchers.ts";
 import { builderRegister, transfer } from "../../client/operations.ts";
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import type { Opportunity } from "../../types/blocks/building.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import { type AccountId, Height, type TransactionHash } from "../../types/ids.ts";
+import { bindsGroups } from "../../types/protocol_rules.ts";
 import { buildEnvelope, encodeContent } from "../../types/sealing/envelope.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
 import { buildTransaction, type Operation } from "../../types/transactions/transaction.ts";
@@ -171,6 +173,8 @@ function startBuilder(stage: Stage, epochScenario: EpochScenario): SealedPlay {
   every(stage, BUNDLE_MS, () => {
     const height = foremostOf(stage)?.status.executedHeight ?? 0;
     const transactions = [signed(searcher, transfer({ to: builder.account, asset: FEE_ASSET, amount: 100n }))];
+    // A builder counts a transfer as a tip only if it is signed for its group.
+    if (bindsGroups(fixture.genesis.parameters.rules)) signTogether(transactions, searcher);
     desk.submit({ searcher: 0, transactions, heights: [height + 1, height + 30], tip: 100n });
   });
   return {

@@ -213,8 +213,13 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
       replaceFirst(stage);
       // A builder learns of a leader in two ways (T6), and either gets the newcomer a built block. So each bid's recipient is checked too.
       const recipients = new Set<number>();
+      const earlier = new Set<string>();
       stage.onEvent((event) => {
-        if (event.type === "bidMade" && stage.epochOf(event.validator) === 1) recipients.add(event.leader);
+        if (event.type !== "bidMade") return;
+        // The builder may revise its last bid of the old epoch after that epoch has ended.
+        const opportunity = `${event.offered.bid.parentHash} ${event.leader}`;
+        if (stage.epochOf(event.validator) !== 1) earlier.add(opportunity);
+        else if (!earlier.has(opportunity)) recipients.add(event.leader);
       });
       stage.expect(
         "E12: in the next epoch, bids go to its validators and to nobody else.",
