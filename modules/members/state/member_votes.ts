@@ -29,9 +29,7 @@ export class MemberVotes {
 
   /** Whether these votes come from more than two thirds of the voters. */
   areQuorum(votes: readonly AdmissionVote[]): boolean {
-    if (votes.length === 0) return false;
-    const voters = this.#store.all.filter((member) => this.canVote(member));
-    return isQuorum(voters.filter(({ id }) => votes.some(({ member }) => member === id)).length, voters.length);
+    return areQuorumOf(this.#voters(), votes);
   }
 
   /** Records one decision at a time, in the order of ids, since each can change who votes on the others. */
@@ -46,16 +44,28 @@ export class MemberVotes {
       this.#store.put({ ...each, admitting: each.isAdmitted ? each.admitting : others(each.admitting), expelling: others(each.expelling) });
   }
 
+  #voters(): ReadonlySet<AccountId> {
+    return new Set(this.#store.all.filter((member) => this.canVote(member)).map(({ id }) => id));
+  }
+
   #nextDecision(timeMs: number): Member | undefined {
+    // One validator can leave a vote on each candidate, and no transaction pays for this pass.
+    const voters = this.#voters();
     const counted = (votes: readonly AdmissionVote[]) => votes.filter((vote) => this.counts(vote, timeMs));
     for (const member of this.#store.all) {
       const { id, isAdmitted, isSeated, admitting, expelling } = member;
       if (admitting.length + expelling.length === 0) continue;
-      if (this.areQuorum(counted(expelling))) return { ...member, isAdmitted: false, admitting: [], expelling: [] };
-      if (!isAdmitted && this.areQuorum(counted(admitting))) return { ...member, isAdmitted: true, admitting: isSeated ? [] : admitting };
+      if (areQuorumOf(voters, counted(expelling))) return { ...member, isAdmitted: false, admitting: [], expelling: [] };
+      if (!isAdmitted && areQuorumOf(voters, counted(admitting)))
+        return { ...member, isAdmitted: true, admitting: isSeated ? [] : admitting };
       const hasLapsed = isNewcomer(member) && counted(admitting).length === 0 && !this.#slashing.isInSet(id);
       if (hasLapsed) return { ...member, isAdmitted: false, admitting: [] };
     }
     return undefined;
   }
+}
+
+/** A list has at most one vote of each member. */
+function areQuorumOf(voters: ReadonlySet<AccountId>, votes: readonly AdmissionVote[]): boolean {
+  return votes.length > 0 && isQuorum(votes.filter(({ member }) => voters.has(member)).length, voters.size);
 }
