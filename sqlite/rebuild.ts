@@ -100,12 +100,15 @@ function rowHashesOf(engine: Engine, table: string, columns: readonly string[]):
   const hashes: number[] = [];
   engine.scan(`SELECT ${columns.map(quoted).join()} FROM ${quoted(table)}`, (values) => {
     // A number equals its text, so that a column may get another type.
-    const fields = values.map((value) => (typeof value === "number" || typeof value === "bigint" ? String(value) : value));
+    const fields = values.map((value) => (typeof value === "number" || typeof value === "bigint" ? digitsOf(value) : value));
     engine.machine.spend(fields.reduce((ticks, field) => ticks + HASHED_BYTE_TICKS * (field?.length ?? 0), ROW_TICKS));
     hashes.push(hashOf(fields));
   });
   return new Float64Array(hashes).sort();
 }
+
+/** `String` would round the digits of a large REAL, which could then equal the integer that it only approximates. */
+const digitsOf = (value: number | bigint): string => String(Number.isInteger(value) ? BigInt(value) : value);
 
 /** 53 bits. It need not be cryptographic, since it looks for the mistakes of a script that the validators have signed. */
 function hashOf(fields: readonly (string | Uint8Array | null)[]): number {

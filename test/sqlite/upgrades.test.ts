@@ -9,6 +9,8 @@ import { declarationFromJson, declarationToJson } from "../../types/modules/decl
 import { createFolder } from "../applications/folder.ts";
 import { openLab, versionOf } from "./chain.ts";
 
+t.setTimeout(300_000);
+
 const FIRST = `CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT); CREATE TABLE empty (a);
   CREATE TABLE tags (note REFERENCES notes ON DELETE CASCADE, tag)`;
 const previous = versionOf(FIRST);
@@ -86,6 +88,11 @@ const FAILING = [
   ],
   [
     `ALTER TABLE empty ADD b; INSERT INTO empty VALUES (1, 2); CREATE TABLE c (b, a); INSERT INTO c SELECT * FROM empty;
+    DROP TABLE empty; ALTER TABLE c RENAME TO empty`,
+    /keeps 0 of the 1 rows of empty/,
+  ],
+  [
+    `INSERT INTO empty VALUES (1234567890123456800); CREATE TABLE c (a REAL); INSERT INTO c SELECT * FROM empty;
     DROP TABLE empty; ALTER TABLE c RENAME TO empty`,
     /keeps 0 of the 1 rows of empty/,
   ],
