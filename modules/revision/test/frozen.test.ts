@@ -130,6 +130,24 @@ const RELEASED_REVISIONS = [
     "loweredCapOutlastsTick",
     "issuerTotalsRestart",
   ],
+  [
+    "barriersWithoutBlocks",
+    "headersAfterOpen",
+    "keysAreNoPayees",
+    "keyChangesEndAgents",
+    "joinedCalls",
+    "ownersAccept",
+    "recordedVotes",
+    "requestsAlwaysRun",
+    "checkedPages",
+    "namedReplacements",
+    "stopsOutlastHalts",
+    "pausesLastUntilThaw",
+    "dividendsPerShare",
+    "spotLimitsAtCost",
+    "triggersStayNearMark",
+    "paymentsAskedFor",
+  ],
 ];
 
 /** By revision, then by the modules' versions that came with it: `costsHashOf`. No costs count at revision 0. */
@@ -192,10 +210,16 @@ const RELEASED_COSTS = [
     "guards 2": "8abfddb54e64ecc3",
     "revision 4": "18f70fcd85296a0e",
   },
+  {
+    "margin 5": "662da4c9bd6d541a",
+    "settlement 2": "7a8b65aa2c1fdabe",
+    "consortium 1": "8bc8485c997eac7d",
+    "revision 5": "18f70fcd85296a0e",
+  },
 ];
 
 /** No release has it, so its changes, costs and declaration may still change. A release moves it into the other three lists. */
-const OPEN_REVISION = 5;
+const OPEN_REVISION = 6;
 
 /** By module and version. */
 const RELEASED_DECLARATIONS = {
@@ -248,6 +272,10 @@ const RELEASED_DECLARATIONS = {
   "margin 4": "c4e11cecca9b7172de2eff48f20f038adcedffca55fce2b26d6683cb52958fcf",
   "guards 2": "ef03bda727461aec5e91f2414c39a27f9fb83eb0231f5aa31bc1d586824814ba",
   "revision 4": "cb89e37a4de0b2509c044636bafcd015dbac352c458ac4da31df736cdced7f36",
+  "margin 5": "d737f392bc8c92440ffff8fe866c46e4ffe82f9bbf0cb5cd1c25ba5a0cee6cdc",
+  "settlement 2": "e8b4926bc97f292c15f734920f4e7154e82ffbcbccbd5432e98596973d0c94a7",
+  "consortium 1": "e6c5019713f23d654d88243fedf2bf417c084d98ca3b603bae059e333ba5321a",
+  "revision 5": "ff066f866198f070f93a04d5723b70038a3d685d489c95b6be77e74ada2f2938",
 };
 
 t.test("RV6: a released revision has the changes that it was released with", async (t) => {
