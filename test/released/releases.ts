@@ -8,8 +8,8 @@ import type { Test } from "tap";
 import { PROJECT_ROOT } from "../../command/paths.ts";
 import { hasCommit, type PREVIOUS_RELEASE } from "../../scripts/previous_release.ts";
 
-/** Releases 0.3.0 to 0.7.0, whose records also have declarations and keys. */
-export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae", "567fa359"] as const;
+/** Releases 0.3.0 to 0.8.0, whose records also have declarations and keys. */
+export const MODULAR_RELEASES = ["192e7369", "2da39836", "7a88b491", "affef8ae", "567fa359", "35f8b371b"] as const;
 /** From release 0.2.0 on. */
 export const RELEASES = ["9268fa6b", ...MODULAR_RELEASES] as const;
 /** It differs from release 0.6.0 only in its scenario files, so only those are recorded. */

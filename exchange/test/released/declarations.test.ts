@@ -17,7 +17,7 @@ for (const release of MODULAR_RELEASES) {
   });
 }
 
-for (const [release, revision] of Object.entries({ "7a88b491": 2, affef8ae: 3, "567fa359": 4 })) {
+for (const [release, revision] of Object.entries({ "7a88b491": 2, affef8ae: 3, "567fa359": 4, "35f8b371b": 5 })) {
   t.test(`UP17: a new chain of revision ${revision} gets no version of a module that release ${release} lacks`, async (t) => {
     const released = readListing(`declarations_${release}.txt`);
     const known = MODULES.filter(({ api }) => `${api.name} 1` in released && !REVISION_MODULES.includes(api));
