@@ -4,6 +4,7 @@ import { createBlstBackend } from "../../../crypto/bls_blst.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
+import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { STATES } from "../../../test/support/modules.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
@@ -27,7 +28,7 @@ export interface RecordedBlock extends Pick<ExecutableBlock, "rules" | "built" |
 export interface RecordedChain {
   /** Its encoding, in hex. */
   readonly genesis: string;
-  /** The verdicts on proofs, and on signatures of accounts that had no keys, by the hash of what was verified. */
+  /** The verdicts on proofs, and on signatures of accounts and validators that had no keys, by the hash of what was verified. */
   readonly verdicts: Readonly<Record<string, boolean>>;
   readonly blocks: readonly RecordedBlock[];
   /** `digestOf` each block's result. */
@@ -48,7 +49,8 @@ function revived(value) {
 
 const bls = createBlstBackend();
 
-export function openLedger({ genesis: encoded, verdicts }: RecordedChain): Ledger {
+/** `applications` are the versions of the application that the chain names, if it has one. */
+export function openLedger({ genesis: encoded, verdicts }: RecordedChain, applications: readonly ModuleState[] = []): Ledger {
   const genesis = genesisCodec.decode(fromHex(encoded)).value;
   function verifyProof(job: Uint8Array): boolean {
     const outcome = verdicts[toHex(sha256(job))];
@@ -56,8 +58,15 @@ export function openLedger({ genesis: encoded, verdicts }: RecordedChain): Ledge
     return outcome;
   }
   const modules = STATES.map((state) => (["validity", "hidden"].includes(state.api.name) ? { ...state, verifyProof } : state));
-  const verify = (...given: Uint8Array[]): boolean => verdicts[toHex(sha256(concatBytes(given)))] ?? verifyEd25519(...given);
-  return createLedger({ genesis, chainId: chainIdOf(genesis), modules, backends: { bls, verifyEd25519: verify } });
+  const recordedOr =
+    (verify) =>
+    (...given: Uint8Array[]): boolean =>
+      verdicts[toHex(sha256(concatBytes(given)))] ?? verify(...given);
+  const backends = {
+    bls: { ...bls, verify: recordedOr(bls.verify), verifyPossession: recordedOr(bls.verifyPossession) },
+    verifyEd25519: recordedOr(verifyEd25519),
+  };
+  return createLedger({ genesis, chainId: chainIdOf(genesis), modules: [...modules, ...applications], backends });
 }
 
 export function* replay(chain: RecordedChain, ledger: Ledger): Generator<{ block: ExecutableBlock; result: ExecutionResult }> {
@@ -72,8 +81,12 @@ export function* replay(chain: RecordedChain, ledger: Ledger): Generator<{ block
 }
 
 /** Describes the first block whose result differs. Adds what the chain contains to `held`. */
-export function findDifference(chain: RecordedChain, held: Record<string, string[]>): string | undefined {
-  const ledger = openLedger(chain);
+export function findDifference(
+  chain: RecordedChain,
+  held: Record<string, string[]>,
+  applications: readonly ModuleState[] = [],
+): string | undefined {
+  const ledger = openLedger(chain, applications);
   for (const { block, result } of replay(chain, ledger)) {
     const contents = contentsOf(ledger, block, result);
     for (const [heading, name] of contents) if (!held[heading]?.includes(name)) held[heading] = [...(held[heading] ?? []), name];
@@ -122,9 +135,9 @@ export function contentsOf(ledger: Ledger, block: ExecutableBlock, result: Execu
         ? group.receipts.flatMap((receipt, position) => ofTransaction("bundle", slotsOf(block.bundle[at][position]), receipt))
         : [["lanes", "failedBundle"] as const],
     ),
-    ...(result.moduleEvents ?? []).map(({ module, event }) => {
-      const { name, events } = APIS.findLast(({ id }) => id === module);
-      return [`events of ${name}`, Object.keys(events)[event]] as const;
+    ...(result.moduleEvents ?? []).flatMap(({ module, event }) => {
+      const api = APIS.findLast(({ id }) => id === module);
+      return api === undefined ? [] : [[`events of ${api.name}`, Object.keys(api.events)[event]] as const];
     }),
     ...((result.events && decodeMarketEvents(result.events.bytes)) ?? []).map(
       ({ type, why }) => ["events of markets", why === undefined ? type : `${type}.${why}`] as const,

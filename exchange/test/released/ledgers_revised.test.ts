@@ -1,4 +1,4 @@
-/** RV6: chains that the ledgers of releases 0.4.0 to 0.7.0 (revisions 1 to 4) executed give the same roots, receipts and events,
+/** RV6: chains that the ledgers of releases 0.4.0 to 0.8.0 (revisions 1 to 5) executed give the same roots, receipts and events,
  *  block by block. operations_COMMIT.txt lists what the chains hold. */
 
 import { readdirSync, readFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { findDifference, parseChain } from "./ledger_chains.ts";
 
 t.setTimeout(600_000);
 
-for (const release of ["2da39836", "cddae7d0", "affef8ae", "567fa359"]) {
+for (const release of ["2da39836", "cddae7d0", "affef8ae", "567fa359", "35f8b371b"]) {
   t.test(`RV6: release ${release}: its ledger's chains replay to their results, and hold the listed results and events`, async (t) => {
     const directory = temporaryDirectory(t);
     unpack(`ledgers_${release}.tar.br`, directory);
