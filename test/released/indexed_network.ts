@@ -32,10 +32,10 @@ export async function continueIndex(t: Test, directory: string, node: LocalNode,
 
 const falseIfStale = (error) => (error.reason === "stale" ? false : Promise.reject(error));
 
-export async function payAndIndex(t: Test, { directory, nodes, account, cursor }): Promise<void> {
+export async function payAndIndex(t: Test, { directory, nodes, account, cursor, amount = "1 USD" }): Promise<void> {
   const client = createClient({ url: nodes[0].rpcUrl, account, checkpoint: "genesis", deadlineMs: 120_000, ageMsMax: 600_000 });
   await until("a state of today is certified", () => client.balance().then(Boolean, falseIfStale));
-  const { height } = await client.pay({ to: accountsOf(directory)[4].account, amount: "1 USD", open: true, sealed: false });
+  const { height } = await client.pay({ to: accountsOf(directory)[4].account, amount, open: true, sealed: false });
   await blockOfAll(t, nodes, height);
 
   const check = () => runSealstone("index", "check", "--json", "--sqlite", join(directory, "index.sqlite"), "--node", nodes[0].rpcUrl);

@@ -25,10 +25,10 @@ import { joinNetwork } from "../../cli/operators/join.ts";
 
 t.setTimeout(900_000);
 
-const NETWORKS = ["35ac78c", "192e7369", "2da39836", "7a88b491", "affef8ae", "567fa359"];
+const NETWORKS = ["35ac78c", "192e7369", "2da39836", "7a88b491", "affef8ae", "567fa359", "35f8b371b"];
 const SHARED_NETWORKS = ["9268fa6b", "7a88b491", "bdc285f00", "5910ddecb"];
 /** The releases that have `network keys`, and the revision that each gives a genesis. */
-const FOUNDING_REVISIONS = { "7a88b491": 2, affef8ae: 3, "567fa359": 4 };
+const FOUNDING_REVISIONS = { "7a88b491": 2, affef8ae: 3, "567fa359": 4, "35f8b371b": 5 };
 const VENUE = `validators: 1
 assets: { USD: { decimals: 6 } }
 feeds: { prices: { BTC/USD: { mockPrice: 60000 } } }

@@ -99,6 +99,7 @@ for (const { release, height } of [
   { release: "7a88b491", height: 83 },
   { release: "affef8ae", height: 104 },
   { release: "567fa359", height: 104 },
+  { release: "35f8b371b", height: 85 },
 ]) {
   t.test(`release ${release}: its RPC`, async (t) => {
     const directory = temporaryDirectory(t);
