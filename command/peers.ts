@@ -100,6 +100,12 @@ export function findPeerFolder(name: string): string | undefined {
   return folders.find((folder) => isPinned(peer, folder)) ?? (peer.isExact === true ? undefined : folders[0]);
 }
 
+/** `env` for a child process that has another working directory, and must find the same peers as this process. */
+export const withPeerPlaces = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({
+  ...env,
+  NODE_PATH: [...placesAbove(process.cwd()), env.NODE_PATH || []].flat().join(delimiter),
+});
+
 /** The file that `require(specifier)` loads from the folder of `findPeerFolder`. */
 export function findPeer(specifier: string): string | undefined {
   const folder = findPeerFolder(specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/"));

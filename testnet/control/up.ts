@@ -8,6 +8,7 @@ import { createInterface } from "node:readline";
 import { CommandFailure } from "../../command/failure.ts";
 import { withoutPasswords } from "../../command/options.ts";
 import type { Output } from "../../command/output.ts";
+import { withPeerPlaces } from "../../command/peers.ts";
 import { formatTable } from "../../command/result.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { defaultNodeUrl, defaultPort } from "../../command/testnet_registry.ts";
@@ -65,7 +66,7 @@ async function startHost(
   const log = openSync(place.log, "a", 0o600);
   const child = spawn(line.command, line.args, {
     cwd: PROJECT_ROOT,
-    env: { ...process.env, ...line.env },
+    env: withPeerPlaces({ ...process.env, ...line.env }),
     stdio: ["pipe", "pipe", log],
     detached: true,
     windowsHide: true,

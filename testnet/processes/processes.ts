@@ -9,6 +9,7 @@ import { open } from "node:fs/promises";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { CommandFailure, EXIT_CODES, type FailureCode, systemCodeOf } from "../../command/failure.ts";
+import { withPeerPlaces } from "../../command/peers.ts";
 import type { CommandLine, RuntimeName } from "../../command/runtimes.ts";
 import { readableLine, readableWithStack } from "../control/log_lines.ts";
 import { afterRunning } from "./running_time.ts";
@@ -113,7 +114,7 @@ export function createSupervisor(options: {
     try {
       const child = spawn(plan.commandLine.command, plan.commandLine.args, {
         cwd: options.cwd,
-        env: { ...options.env, ...plan.commandLine.env },
+        env: withPeerPlaces({ ...options.env, ...plan.commandLine.env }),
         stdio: ["pipe", "pipe", log],
         detached: true,
         windowsHide: true,

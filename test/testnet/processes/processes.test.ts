@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import t from "tap";
 import { commandLineOf, OWN_RUNTIME, runtimeOf } from "../../../command/runtimes.ts";
@@ -31,6 +31,10 @@ setInterval(() => undefined, 1000);
 writeFileSync("listening", "");
 `,
   silent: "setInterval(() => undefined, 1000);",
+  searching: `import process from "node:process";
+console.log(JSON.stringify({ type: "ready", rpc: process.env.NODE_PATH }));
+setInterval(() => undefined, 1000);
+`,
 } as const;
 
 const DEADLINE_MS = 20_000;
@@ -79,6 +83,13 @@ function isAlive(pid: number): boolean {
     return false;
   }
 }
+
+t.test("start: a process in another folder looks for optional packages beside this one's working directory too", async (t) => {
+  await withSupervisor(["searching"], async ({ supervisor }) => {
+    const { rpc: searched } = await supervisor.start(0, DEADLINE_MS);
+    t.equal(searched.split(delimiter)[0], join(process.cwd(), "node_modules"));
+  });
+});
 
 t.test("TN7: stopAll during a start: a ready line that crosses the signal makes the end no crash", async (t) => {
   await withSupervisor(["late"], async ({ supervisor, directory, crashed }) => {
