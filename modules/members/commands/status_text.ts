@@ -6,7 +6,7 @@ import { type Infer, select } from "../../../types/schema/index.ts";
 
 const statusSchema = select(membersRoute.response, [
   "epoch",
-  { seats: ["member"], next: [{ seats: ["member"] }], own: ["seat", "mayStop"] },
+  { seats: ["member"], next: [{ seats: ["member"] }], own: ["key", "seat", "mayStop"] },
   { members: ["member", "offeredTo", "address", "isAdmitted", "bond", "leavingMs", "convictedMs", "absentMs", "admitting", "expelling"] },
 ]);
 type Status = Infer<typeof statusSchema>;
@@ -33,8 +33,10 @@ export function describeMembers(json: unknown): string | undefined {
   });
   const heading = `Epoch ${epoch} has ${seats.length} validators${next === null ? "" : `, and the next one has ${next.seats.length}`}.`;
   if (own === null) return `${heading}\n\n${table}`;
-  const role =
-    own.seat === null ? `no validator${own.mayStop ? ", and may be stopped" : ", but must keep running"}` : `validator ${own.seat}`;
+  // An admitted newcomer becomes a validator only if its node runs.
+  const isAwaited = members.some((each) => each.member === own.key && stateOf(each, status) === "candidate, admitted");
+  const advice = own.mayStop && !isAwaited ? "and may be stopped" : "but must keep running";
+  const role = own.seat === null ? `no validator, ${advice}` : `validator ${own.seat}`;
   return `${heading} This node is ${role}.\n\n${table}`;
 }
 

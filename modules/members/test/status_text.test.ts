@@ -11,7 +11,7 @@ t.test("describeMembers: a row for each member, with its state and votes", async
     epoch: 3,
     seats: [{ member: A }],
     next: { seats: [{ member: A }, { member: B }] },
-    own: { seat: null, mayStop: false },
+    own: { key: B, seat: null, mayStop: false },
     members: [
       { ...PLAIN, member: A, isAdmitted: true, leavingMs: 5, bond: "5000" },
       { ...PLAIN, member: B, address: "/dns/b.example/tcp/4001", admitting: [A] },
@@ -28,5 +28,8 @@ t.test("describeMembers: a row for each member, with its state and votes", async
   ]);
   const decided = [false, true].map((isAdmitted) => ({ ...PLAIN, member: isAdmitted ? C : A, isAdmitted }));
   t.match(describeMembers({ ...response, members: decided }), /validator 0, expelled .*\n.* candidate, admitted /);
+  const seenBy = (key: string) => describeMembers({ ...response, members: decided, own: { key, seat: null, mayStop: true } });
+  t.match(seenBy(C), /no validator, but must keep running/, "an admitted newcomer");
+  t.match(seenBy(B), /no validator, and may be stopped/);
   t.equal(describeMembers({ epoch: "three" }), undefined, "another shape is printed as it is");
 });
