@@ -61,7 +61,8 @@ t.test("prebuildNameOf: whatever a prebuild is made of changes its name, and not
 t.test("findNodePrebuild: a validator takes a whole prebuild, and only while its own sources are unchanged", async (t) => {
   const root = makeCheckout(join(t.testdir(), "one"));
   const prebuilds = join(root, "prebuilds");
-  for (const folder of ["scripts/programs", "scripts/package", "modules/rent/sim", "modules/rent/state"])
+  const ofExchange = ["exchange/modules", "exchange/types", "exchange/venue_file"];
+  for (const folder of ["scripts/programs", "scripts/package", "modules/rent/sim", "modules/rent/state", ...ofExchange])
     mkdirSync(join(root, folder), { recursive: true });
   t.equal(findNodePrebuild(root, prebuilds), undefined);
   const build = (suffix = ""): string => {

@@ -20,7 +20,7 @@ t.test("UP16: a venue of 0.4.0 is stopped and upgraded, and every account stays 
   const versions = Object.fromEntries(raises.map(({ name, from, to }) => [name, [from, to]]));
   t.hasStrict(versions, { margin: [1, 2], venue: [1, 2], revision: [1, 2] });
   t.equal(trial.type, "applied");
-  t.match(cautions, [/one-way/, /SDK of release 0\.4\.0/]);
+  t.match(cautions, [/one-way/, /First upgrade every node/, /margin and revision will still be behind/]);
   for (const validator of VALIDATORS) t.equal((await venue.statusOf(validator)).revision, 2);
   t.hasStrict((await plan("revision", "--latest")).raises, [{ name: "revision", from: 2, to: 3 }], "RV4: a second plan goes on");
   t.strictSame(await accounts(), before, "after the plan");

@@ -51,7 +51,11 @@ async function startByzantine(strategy: StrategyName) {
     replica: { status: { epoch: 1, view: 9, leader: 0 }, step: () => ({ effects: [{ type: "enteredView", view: 9 }] }) },
   } as unknown as Machine);
   const sent: { readonly to: number; readonly message: Message }[] = [];
-  const below = { peers: [], send: (to: number, message: Message) => void sent.push({ to, message }) } as unknown as Network;
+  const below = {
+    peers: [0, 1, 3, 4].map((validator) => ({ peer: `peer ${validator}`, validator, isLinked: true })),
+    isBlockedTo: () => false,
+    send: (to: number, message: Message) => void sent.push({ to, message }),
+  } as unknown as Network;
   await wrapNetwork(async () => below)({ self: 2, validators: sets.validators, numbers: links, handlers: {} } as unknown as NetworkOptions);
   sets.validators = { set } as ValidatorSetContext;
   links.refresh();
