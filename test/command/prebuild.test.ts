@@ -18,8 +18,9 @@ import {
   runProgram,
 } from "../../command/prebuild.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
+import { LISTED_MODULES } from "../../modules/list.ts";
+import { isDeferred } from "../../node/modules/entry.ts";
 import { makePrebuild, PREBUILDS_MAX, providePrebuild } from "../../scripts/package/prebuild.ts";
-import { MODULES } from "../support/modules.ts";
 
 const ONLY_WITH_PREBUILDS = { skip: prebuildDirectory() === undefined };
 
@@ -117,14 +118,17 @@ t.test("makePrebuild: all programs are in it and answer as their sources do; the
     for (const file of files) {
       texts.push(readFileSync(join(place, file), "utf8"));
       for (const [, name = ""] of texts.at(-1).matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)) files.add(name);
+      // Every run imports the list of modules, after it has turned on the compile cache.
+      for (const [, name = ""] of texts.at(-1).matchAll(/import\(\s*"\.\/(list-[^"]+)"/g)) files.add(name);
     }
     return texts;
   }
   const code = linkedBy(NODE_PROGRAM).join("");
-  const lazyStates = new Set(code.match(/import\(\s*"\.\/state-[^"]+"/g));
-  const declared = new Set(MODULES.flatMap(({ api }) => (api.legacy === undefined ? api.name : [])));
-  t.equal(lazyStates.size, declared.size, "NM10: each declared module's state stays lazy");
-  t.notMatch(code, /import\(\s*"\.\/node-/, "node parts are linked with the node");
+  const lazyParts = (part: string): number => new Set(code.match(new RegExp(`import\\(\\s*"\\./${part}-[^"]+"`, "g"))).size;
+  const withLazyState = new Set(LISTED_MODULES.map(({ api }) => api.name)).difference(new Set(["members", "builders"]));
+  t.equal(lazyParts("state"), withLazyState.size, "NM10: each state stays lazy, but for the two that every node has");
+  const ofExchange = LISTED_MODULES.filter((entry) => isDeferred(entry) && entry.node !== undefined);
+  t.equal(lazyParts("node"), ofExchange.length, "only the exchange's node parts are not linked with the node");
   for (const program of [NODE_PROGRAM, LAUNCHER_PROGRAM, "scripts/programs/testnet.ts"]) {
     const { length } = linkedBy(program);
     t.ok(length <= 16, `${program} links ${length} files`);
