@@ -102,7 +102,7 @@ export interface LiveTestnet {
   readonly faults: readonly ActiveFault[];
   /** The connections that the command with this label has broken or frozen. */
   readonly countConnections: (label: string) => Promise<number>;
-  /** Whether two validators have reported different final blocks or states. */
+  /** Whether two honest validators have reported different final blocks or states. */
   isBroken(): boolean;
   /** Stops the load. Resolves with the violations once every transaction has its outcome and all validators report the same blocks, or at
    *  the deadline. */
@@ -314,7 +314,7 @@ export function createLiveTestnet(options: LiveOptions): LiveTestnet {
       return [...ofLinks(faults.active), ...(connections?.stalls ?? [])];
     },
     countConnections: async (label) => connections?.count(label) ?? 0,
-    isBroken: () => monitor.agreement.divergences.length > 0,
+    isBroken: () => monitor.agreement.isBroken(faults.isByzantine),
     conclude,
     ...workloadOf(modules),
     async stop(beforeRemoval) {

@@ -24,6 +24,8 @@ export interface AgreementCheck {
   /** After a restart, compares the validator's heights again, except those that all validators have reported. */
   recheck(validator: number): void;
   readonly divergences: readonly Divergence[];
+  /** Whether two honest validators disagree. A Byzantine one may differ from the first of them before the second has that height. */
+  isBroken(isByzantine: (validator: number) => boolean): boolean;
   /** Highest height that any validator showed as final. */
   readonly height: number;
   /** Transactions in final blocks up to `height`, each block counted once. */
@@ -76,6 +78,13 @@ export function createAgreementCheck(validators: number): AgreementCheck {
     else compare("stateRoot", block.height, known.stateRoot, root);
   }
 
+  /** A validator that has reported the height without a divergence agrees with the first claim. */
+  function claimedBy(validator: number, { kind, height: atHeight, first }: Divergence): readonly string[] {
+    const own = divergences.get(`${kind} ${atHeight} ${validator}`);
+    if (own !== undefined) return [own.second.value];
+    return validator === first.validator || (next[validator] ?? 1) > atHeight ? [first.value] : [];
+  }
+
   /** Forgets heights that every validator has reported, so that a long run stays bounded. */
   function prune(): void {
     const settled = Math.min(...next) - 1;
@@ -106,6 +115,10 @@ export function createAgreementCheck(validators: number): AgreementCheck {
     },
     get divergences() {
       return [...divergences.values()];
+    },
+    isBroken(isByzantine) {
+      const honest = [...next.keys()].filter((validator) => !isByzantine(validator));
+      return divergences.values().some((divergence) => new Set(honest.flatMap((validator) => claimedBy(validator, divergence))).size > 1);
     },
     get height() {
       return height;

@@ -32,6 +32,23 @@ function planted(count: number, block: Partial<FakeBlock> & { readonly height: n
   return chainOf(count).map((own) => (own.height === block.height ? { ...own, ...block } : own));
 }
 
+t.test("isBroken: only two honest validators that differ break agreement, whoever reports first", async (t) => {
+  const isByzantine = (validator: number): boolean => validator >= 2;
+  for (const [reports, brokenAfter] of [
+    ["2a 1b 3b 0a", 4],
+    ["2a 0a 1b 3b", 3],
+    ["0a 2b 3b 1b", 4],
+    ["2c 0a 1b 3b", 3],
+    ["2a 0b 1b 3b", Number.POSITIVE_INFINITY],
+  ] as const) {
+    const check = createAgreementCheck(4);
+    for (const [index, [validator, hash]] of reports.split(" ").entries()) {
+      check.add(Number(validator), [{ height: 1, hash, stateRoot: hash, transactionCount: 0 }]);
+      t.equal(check.isBroken(isByzantine), index + 1 >= brokenAfter, `${reports}, after ${index + 1}`);
+    }
+  }
+});
+
 t.test("takeBlocks: validators that agree, all heights compared, each transaction counted once", async (t) => {
   await withFakes(3, async (fakes, monitor) => {
     for (const fake of fakes) fake.blocks = chainOf(1_500);
