@@ -14,6 +14,8 @@ export const PRELOAD = "./simulator/mutants/preload.ts";
 /** tap names a test's folder after its file, and empties it. Runs of one file can overlap, so each gets its own root in here. */
 const TAP_ROOTS = join(PROJECT_ROOT, ".tap");
 const RUN_MS_MAX = 600_000;
+/** A bug that makes its test hang is found by tap's timeout. On slow cores, a test that only takes long would reach the default of 30 s. */
+const TAP_TIMEOUT = "120";
 
 interface Runs {
   /** Holds each child process while it lives. */
@@ -44,7 +46,7 @@ async function runTest(test: string, mutant: Mutant | undefined, running: Set<Ch
   const root = await mkdtemp(join(TAP_ROOTS, "m"));
   const child = spawn(process.execPath, [...flags, ...planting, test], {
     cwd: PROJECT_ROOT,
-    env: { ...process.env, [MUTANT_VARIABLE]: mutant?.name ?? "", TAP_BAIL: "1", TAP_CWD: root },
+    env: { ...process.env, [MUTANT_VARIABLE]: mutant?.name ?? "", TAP_BAIL: "1", TAP_TIMEOUT, TAP_CWD: root },
     stdio: ["ignore", "pipe", "ignore"],
     timeout: RUN_MS_MAX,
   });
