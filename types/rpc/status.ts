@@ -211,8 +211,8 @@ export const notVoting = t.object({ status: t.literal("notVoting"), reason: t.st
 export const votingRoute = defineRoute({
   method: "GET",
   path: "/voting",
-  summary: "Whether the node is ready and, if it is a validator, its prepare votes reach quorums",
-  response: t.object({ status: t.literal("voting") }),
+  summary: "Whether the node is ready and, if it is a validator, its prepare votes reach quorums. Any other node is `following`",
+  response: t.object({ status: t.enum("voting", "following") }),
   otherResponses: { 503: { description: "the node is not ready, or quorums cannot rely on it", schema: notVoting } },
 });
 

@@ -38,8 +38,10 @@ export const healthRoutes = (core: NodeCore): ServedRoute[] => [
     return context.json(notReady.write({ status: "notReady", reason }) as object, 503, { "retry-after": "1" });
   }),
   servePolled(core, votingRoute, (_, context) => {
-    const reason = whyNotReady(core) ?? votingOf(core)?.why ?? undefined;
-    if (reason === undefined) return { status: "voting" } as const;
+    const voting = votingOf(core);
+    const reason = whyNotReady(core) ?? voting?.why ?? undefined;
+    // A candidate or a standby passes the probe, or its pod would never be ready.
+    if (reason === undefined) return { status: voting === undefined ? "following" : "voting" } as const;
     return context.json(notVoting.write({ status: "notVoting", reason }) as object, 503, { "retry-after": "1" });
   }),
   servePolled(core, restartableRoute, (_, context) => {

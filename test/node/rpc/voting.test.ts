@@ -85,6 +85,8 @@ for (const [name, change, states, probes, why] of CASES) {
     t.equal(voting === undefined ? "" : `${voting.state[0]}:${voting.validators.map(([letter]: string) => letter).join("")}`, states);
     const statuses = await Promise.all(["/ready", "/voting", "/restartable"].map(async (path) => (await node.request(path)).status));
     t.equal(statuses.join(" "), probes);
+    const { status } = await (await node.request("/voting")).json();
+    t.equal(status === "voting", states.startsWith("v"), "only a node that votes says so");
     if (why !== undefined) t.match(voting.why, why);
   });
 }
