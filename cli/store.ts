@@ -78,7 +78,7 @@ function describeStore(summary: StoreSummary): string {
     ["Blocks", finalHeight === 0 ? "none" : `${oldestHeight} to ${finalHeight}, executed up to ${summary.executedHeight}`],
     ["Snapshots", snapshotHeights.join(", ") || "none"],
     ["Logs", `${megabytes.toFixed(1)} MB`],
-    ["Counter", summary.hasCounter ? "present" : "missing, as in every backup"],
+    ...(summary.hasCounter ? [] : [["Counter", "missing, as in every backup"]]),
     ...(stop === undefined
       ? []
       : [

@@ -40,7 +40,7 @@ export function hintText({ toFillIn, examples, notes }: DraftHint): string {
 }
 
 export function trialText({ type, reason }: Trial): string {
-  if (type === "applied") return "The node has activated the plan on a copy of its state.";
+  if (type === "applied") return "The node has tried the plan on a copy of its state, where it worked.";
   return type === "dropped" ? `The present state would drop the plan: ${reason}` : `The plan could not be tried on a node: ${reason}.`;
 }
 

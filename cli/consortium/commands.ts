@@ -114,7 +114,9 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
       // A newcomer may have a later release and a later application. It compares the chain id with those who have checked.
       const parameters = isFounder && application !== undefined ? await verifyCharter(charter, application) : undefined;
       await writeMemberConfig(directory, charter, { rpcPort, passphrase });
-      const asking = isFounder ? "" : `\nYou are no founder. Send ${join(directory, "request.json")} to the members, who vote on it.`;
+      const asking = isFounder
+        ? ""
+        : `\nYou are no founder. To become a new member, send ${join(directory, "request.json")} to the members, who vote on it. A member's new machine needs no vote.`;
       const next = `Wrote ${join(directory, "config.json")}. Compare the chain id with the other members.${asking}`;
       printCharter({ ...charter, parameters }, next, { json });
     },

@@ -52,7 +52,7 @@ function describeTable(verdict: TableVerdict): readonly string[] {
   const { table, rule, rowsMax, fillDollars, grownBy, contradiction } = verdict;
   if (rule === undefined) return [];
   const price = fillDollars === undefined ? "" : `, and costs ${dollarsText(fillDollars)} USD to fill`;
-  const size = `${table} holds ${rowsMax.toLocaleString("en")} rows${price}.`;
+  const size = `${table} can hold ${rowsMax.toLocaleString("en")} rows${price}.`;
   const declare = (text: string): string => `Declare rows: { ${table.split(".")[1]}: ${text} }`;
   const present = JSON.stringify(rule)
     .replace(/"(\w+)":/g, " $1: ")
