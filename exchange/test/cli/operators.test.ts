@@ -278,7 +278,7 @@ t.test("each export runs the maker, and kubectl gets only manifests", async (t) 
     const options = { deploy, directory: at(deploy), venue: withMaker(), ...(deploy !== "k8s" && { hosts: "a.example" }) };
     const network = await initNetwork(options.directory, options);
     const texts = network.files.map((file) => read(options.directory, file)).join("\n");
-    t.match(texts, /\smaker[\s-]+\S+maker\.yaml[\s-]+metrics[\s-]+\S+:9460/, deploy);
+    t.match(texts, /\smaker[\s-]+\S+maker\.yaml[\s-]+chain[\s"-]+[0-9a-f]{64}[\s"-]+metrics[\s-]+\S+:9460/, deploy);
     t.match(texts, "capital: 9000 USD");
     if (deploy === "k8s") t.match(describeNetwork(network, options), `-f '${options.directory}/*.yaml'`);
   }
