@@ -84,7 +84,7 @@ t.test("a consortium of four and a candidate", async (t) => {
 });
 
 t.test("the guide's Python example writes", { skip }, async (t) => {
-  const blocks = blocksOf("docs/operate/consortium.md");
+  const blocks = ["docs/operate/consortium.md", "docs/reference/consortium.md"].flatMap((page) => blocksOf(page));
   const [example, output] = blocks
     .filter(({ markers }) => markers["tested-by"] === "test/testnet/consortium.test.ts")
     .map(({ text }) => text);

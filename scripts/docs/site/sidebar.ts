@@ -57,7 +57,7 @@ export const CHAPTERS: readonly Chapter[] = [
       ...inFolder("reference", "commands configuration genesis genesis-template runtimes"),
       ...inFolder("reference", "sdk client applications sql replicate modules transfers result-codes costs"),
       ...inFolder("reference", "http rpc transactions gateway"),
-      ...inFolder("reference", "node network resources metrics deployments members signer plans successor-chain"),
+      ...inFolder("reference", "node network resources metrics deployments members consortium recovery signer plans successor-chain"),
       ...inFolder("reference", "testnet faults chaos-tests strategies chaos"),
       ...inFolder("reference", "fees rent namespaces"),
       ...inFolder("reference", "release-changes earlier-rules formats"),

@@ -1,4 +1,4 @@
-/** HK9: a full node runs an outdated application file, and is started again with the right one, as docs/operate/restore.md says. */
+/** HK9: a full node runs an outdated application file, and is started again with the right one, as docs/reference/recovery.md says. */
 
 import { join } from "node:path";
 import t from "tap";
