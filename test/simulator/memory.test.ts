@@ -18,6 +18,8 @@ t.test("SIM16: once the window is full, a height leaves under 2 kB behind", asyn
   function measure({ type, validator, blocks }): void {
     for (const { header } of type === "finalized" && validator === 0 ? blocks : []) {
       if (header.height % 2_048 !== 0) continue;
+      // Another thread frees the buffers that a collection has found dead. The next collection waits for it.
+      collect();
       collect();
       const { heapUsed, arrayBuffers } = process.memoryUsage();
       used.set(header.height, heapUsed + arrayBuffers);
