@@ -1,6 +1,7 @@
 /** `chaos` runs an application with a database on real processes. */
 
-import { join } from "node:path";
+import { writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../command/runtimes.ts";
@@ -10,14 +11,15 @@ import { writeWallet } from "./wallet.ts";
 
 t.setTimeout(600_000);
 
-async function chaos(file) {
-  const args = scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts/chaos.ts"), [
-    "--application",
-    file,
-    "--scenario",
-    "all_killed",
-    "--json",
-  ]);
+/** The workload sees a row only once the checkers have read its block, so the clients go on for long after the restart. */
+const ALL_KILLED = JSON.stringify({
+  version: 1,
+  faults: [0, 1, 2, 3].map((validator) => ({ type: "kill", validator, unsynced: "kept", at: "4s", for: "1s" })),
+  phases: { faultsMs: "20s" },
+});
+
+async function chaos(file, scenario = "all_killed") {
+  const args = scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts/chaos.ts"), ["--application", file, "--scenario", scenario, "--json"]);
   const plan = { command: process.execPath, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: 240_000 };
   const { exitCode, stdout } = await runProcess(plan);
   return { code: exitCode, ...JSON.parse(stdout.trim().split("\n").at(-1)).scenarios[0] };
@@ -28,7 +30,10 @@ t.test("QL1: the database survives the kill of all validators, and inputs come f
     workload: ({ db }) => db.all("SELECT owner AS sender, grant_id AS grantId FROM grants GROUP BY owner LIMIT 4")
       .map(({ sender, grantId }) => ({ sender, operation: "annotate", input: { grantId, size: 8 } })),
   });`;
-  t.match(await chaos(writeWallet(t, { more })), { code: 0, ok: true, operations: { results: { "wallet.annotate": { ok: Number } } } });
+  const wallet = writeWallet(t, { more });
+  const scenario = join(dirname(wallet), "all_killed.json");
+  writeFileSync(scenario, ALL_KILLED);
+  t.match(await chaos(wallet, scenario), { code: 0, ok: true, operations: { results: { "wallet.annotate": { ok: Number } } } });
 });
 
 t.test("a broken invariant in SQL fails the run", async (t) => {
