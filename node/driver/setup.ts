@@ -62,6 +62,7 @@ export function createNodeEffects(parts: {
     syncClient: stateSync,
     store,
     log,
+    isResuming: () => machine.replica.status.isResuming,
     onEpoch: () => undefined,
     onFinalized: (blocks) => {
       activity.onFinalized(blocks);

@@ -41,7 +41,7 @@ export function inactiveMessage(
   const refusal = `Validator v${index} may not sign with this store (${short(own.store)})`;
   if (member?.store === own.store) return `${refusal} yet: its owner has named it, and it signs from the next epoch.`;
   const why = store === ANY_STORE ? "its key has signed with another one" : `the chain names store ${short(store)}`;
-  return `${refusal}: ${why}. If that one runs, stop this node. If it is lost: ${ROTATE}. This one signs from the next epoch.`;
+  return `${refusal}: ${why}. If that one runs, stop this node. If it is lost: ${ROTATE}. This node then signs from the next epoch.`;
 }
 
 /** E2: a request with our Ed25519 key and a BLS key that we lack never gets a readiness proof, and each attempt delays other set changes. */

@@ -40,3 +40,13 @@ t.test("W1: what a builder's bundle has executed of our clients' transactions is
   }
   t.equal(taken, 2 * full);
 });
+
+t.test("R17: a validator that was started with --resume-signing is not told to start with it", async (t) => {
+  for (const isResuming of [false, true]) {
+    const lines: string[] = [];
+    const log = { error: (line: string) => lines.push(line) };
+    const perform = createEffects({ log, isResuming: () => isResuming } as unknown as EffectsOptions);
+    perform({ type: "signingStop", change: { type: "stopped", stop: { kind: "vote", view: 7 } } });
+    t.match(lines, [isResuming ? /it follows, and waits until[^-]*$/ : /start it once with --resume-signing$/]);
+  }
+});

@@ -25,7 +25,7 @@ t.test("E22, E23, E24: inactiveMessage: says why, and the way back", async (t) =
   t.equal(
     message(LOST),
     "Validator v0 may not sign with this store (91c0…): the chain names store 7f3a…. If that one runs, stop this node. " +
-      "If it is lost: `sealstone validator rotate`, with the owner's key. This one signs from the next epoch.",
+      "If it is lost: `sealstone validator rotate`, with the owner's key. This node then signs from the next epoch.",
   );
   t.match(message(LOST, { store: OURS }), /its owner has named it/);
   t.match(message(ANY_STORE, {}, { hasStoppedSigning: true }), /has signed with another one.*rotate/);
