@@ -149,7 +149,7 @@ function createSingleSender(session: Session) {
     // CL43: this node may have given a false height or nonce for the draft. A caller's own time limit counts like the deadline.
     if (result.reason !== "aborted" || (signal?.reason as Error | undefined)?.name === "TimeoutError")
       session.checkProgress.suspect(preferred, session.options.requestDeadlineMs * SUSPECT_WAIT_SHARE);
-    return followed.isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
+    return followed.isAboveCap ? aboveCap(result) : result;
   }
 
   function send(encoded: EncodedOperations, options: SendingOptions): Promise<OperationResult> {
@@ -316,6 +316,12 @@ async function awaitResult(
   const loaded = await import("./rejection.ts").catch(() => undefined);
   const settled = await loaded?.settleRejected(session, followed, { send, signal });
   return resultOf(session, { ...followed, ...settled }, { ...how, isFinal: settled?.isNever });
+}
+
+/** FE16: the caller's cap, and not the node, is why the offer stays too low. */
+function aboveCap(result: Extract<OperationResult, { readonly type: "unfinished" }>): OperationResult {
+  const { reason, advice } = fail("feeAboveCap");
+  return { ...result, reason: result.reason === "feeTooLow" ? reason : result.reason, advice: `${advice} ${result.advice}` };
 }
 
 const isRejection = ({ result }: Followed): boolean => result.type !== "executed" && result.mayHappenUntil === "never";

@@ -17,6 +17,7 @@ const UPGRADE_STEPS: Readonly<Record<string, readonly (readonly [string, string]
     ["s/^perpetuals:/&\\n  margin: segregated", "s/margin: portfolio/margin: segregated"],
     ["perp stop ETH-PERP 2700 ", "perp stop ETH-PERP 2700 --size 0.1 "],
   ],
+  "docs/reference/markets-examples.md": [["sealed: false, prove: false };", "sealed: false, prove: false, join: false };"]],
   "docs/build/perpetuals.md": [["perp stop BTC-PERP 55000 ", "perp stop BTC-PERP 55000 --size 0.2 "]],
   "docs/venue/day-by-day.md": [["account roles net --top-up ", "account roles net --top-up --capital "]],
   "docs/venue/launch.md": [["account roles op1/net --top-up ", "account roles op1/net --top-up --capital "]],

@@ -65,6 +65,18 @@ t.test("FE16: a node that advises or quotes far more than it can prove gets a fe
   await t.rejects(quoting({ prices: high }).client.pay(PAYMENT), { type: "notSent", reason: "feeAboveCap" });
 });
 
+t.test("FE16: prices that pass the cap after the client has read them give the same reason as those that it has seen", async (t) => {
+  const high = { transaction: 5_000, gas: 1_500, sealed: 1_000, blob: 0 };
+  let hasRisen = false;
+  const { client } = behind(async (url, init) => {
+    hasRisen ||= init.method === "POST";
+    if (!hasRisen || !url.includes("/v1/fees")) return refusing("feeTooLow")(url, init);
+    return Response.json({ ...(await (await fetch(url, init)).json()), isDynamic: true, prices: high });
+  });
+  const payment = { ...PAYMENT, sealed: false, prove: false, feeCap: 100n };
+  await t.rejects(client.pay(payment), { type: "unfinished", reason: "feeAboveCap", mayHappenUntil: "never" });
+});
+
 t.test("FE19: floors below those of genesis count only with a proof, and others cause no request", async (t) => {
   const { genesis } = (await rpc.genesis()).value;
   const quote = (await rpc.fees()).value;
