@@ -8,16 +8,14 @@ type Permit = { number: number; title: string; issuer: string };
 
 /** `revoke` deletes a permit's documents too, and that must fit the work of one operation. */
 const DOCUMENTS_MAX = 100;
-
 const key = { owner: t.text(40), title: t.text(100) };
 const permit = t.object({ number: t.u64, title: t.string, issuer: t.string });
 
 /** An organisation's own account is its administrator. Its other writers have the role that it has granted them, or none. */
 function roleOf({ db, sender, members }: Context): string {
   if (members.list().some(({ owner }) => owner === sender)) return "administrator";
-  return (
-    db.get<{ role: string }>("SELECT role FROM roles WHERE member = ? AND account = ?", members.of(sender) ?? "", sender)?.role ?? "none"
-  );
+  const sql = "SELECT role FROM roles WHERE member = ? AND account = ?";
+  return db.get<{ role: string }>(sql, members.of(sender) ?? "", sender)?.role ?? "none";
 }
 
 const find = ({ db }: Pick<Context, "db">, owner: string, title: string) =>
@@ -83,13 +81,10 @@ export const define = (later?: { version: number; previous: DefinedApplication; 
       },
     },
     respond: {
-      list: ({ owner, after }, { db }) => ({
-        permits: db.all<Permit>(
-          "SELECT number, title, issuer FROM permits WHERE owner = ? AND title > ? ORDER BY title LIMIT 50",
-          owner,
-          after,
-        ),
-      }),
+      list({ owner, after }, { db }) {
+        const sql = "SELECT number, title, issuer FROM permits WHERE owner = ? AND title > ? ORDER BY title LIMIT 50";
+        return { permits: db.all<Permit>(sql, owner, after) };
+      },
       document: ({ owner, title, name }, { db }) =>
         db.get("SELECT body FROM documents JOIN permits ON permit = number WHERE owner = ? AND title = ? AND name = ?", owner, title, name),
     },

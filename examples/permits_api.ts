@@ -7,6 +7,7 @@ import type { Client, ModuleClient, OperationResult, ReadResult } from "../clien
 import { whyForeignHost } from "../scripts/entries/node.ts";
 import type { application as Permits } from "./permits.ts";
 
+type Registry = ModuleClient<typeof Permits>;
 type Result = OperationResult | ReadResult<object | undefined>;
 const STATUS: Record<string, number> = { badInput: 400, forbidden: 403, missing: 404, taken: 409, full: 409 };
 
@@ -14,11 +15,7 @@ export async function serve({ client, application, port }: { client: Client; app
   // Until the plan of an upgrade takes effect, the chain runs the previous version.
   const versions = [application, application.previous ?? []].flat().map((version) => client.use(version as typeof Permits).permits);
 
-  async function route(
-    permits: ModuleClient<typeof Permits>,
-    { method, url = "" }: IncomingMessage,
-    body: Uint8Array,
-  ): Promise<Result | undefined> {
+  async function route(permits: Registry, { method, url = "" }: IncomingMessage, body: Uint8Array): Promise<Result | undefined> {
     // `new URL` would resolve "%2e%2e", and so lead from /permits to /roles behind a proxy that guards those.
     const [path = "", ...query] = url.split("?");
     const [, kind, ...names] = path.split("/").map(decodeURIComponent);
@@ -51,12 +48,10 @@ export async function serve({ client, application, port }: { client: Client; app
   }
 
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [status, body] = await respond(request).catch(
-      (error) => [error instanceof URIError ? 400 : 504, { error: error.message }] as const,
-    );
-    const [type, data] =
-      body instanceof Uint8Array ? ["application/octet-stream", body] : ["application/json", `${JSON.stringify(body)}\n`];
-    response.writeHead(status, { "Content-Type": type, "X-Content-Type-Options": "nosniff" }).end(data);
+    const failure = (error: Error) => [error instanceof URIError ? 400 : 504, { error: error.message }] as const;
+    const [status, body] = await respond(request).catch(failure);
+    const [type, data] = body instanceof Uint8Array ? ["octet-stream", body] : ["json", `${JSON.stringify(body)}\n`];
+    response.writeHead(status, { "Content-Type": `application/${type}`, "X-Content-Type-Options": "nosniff" }).end(data);
   }
 
   const server = createServer((request, response) => void answer(request, response));
