@@ -11,15 +11,16 @@ t.setTimeout(600_000);
 
 const options = { modules: [], windowHeights: 128 };
 
-t.test("SIM16: once the window is full, a height leaves under 4 kB behind", async (t) => {
+t.test("SIM16: once the window is full, a height leaves under 2 kB behind", async (t) => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc");
   const used = new Map<number, number>();
   function measure({ type, validator, blocks }): void {
     for (const { header } of type === "finalized" && validator === 0 ? blocks : []) {
-      if (header.height % 2_048 !== 0) continue;
-      // Another thread frees the buffers that a collection has found dead. The next collection waits for it.
+      // After a long time without a collection, the heap keeps up to 2.6 MB more, whatever the run holds.
+      if (header.height % 256 !== 0) continue;
       collect();
+      // Another thread frees the buffers that a collection has found dead. The next collection waits for it.
       collect();
       const { heapUsed, arrayBuffers } = process.memoryUsage();
       used.set(header.height, heapUsed + arrayBuffers);
@@ -28,8 +29,7 @@ t.test("SIM16: once the window is full, a height leaves under 4 kB behind", asyn
   const { violation } = runScenario(scenario("long", { phases: { faultsMs: 510_000 } }).build(), { ...options, observers: [measure] });
   const bytesPerHeight = (used.get(4_096) - used.get(2_048)) / 2_048;
   t.equal(violation, undefined);
-  // Over 8,000 heights it is 1.4 kB, and caches move a sample of this size by 1 kB. A disk that forgets nothing makes it over 15 kB.
-  t.ok(bytesPerHeight < 4_000, `${bytesPerHeight} bytes`);
+  t.ok(bytesPerHeight < 2_000, `${bytesPerHeight} bytes`);
 });
 
 t.test("SIM16: a validator catches up after a long outage, and restarts from a disk that has forgotten", async (t) => {
