@@ -318,10 +318,11 @@ async function awaitResult(
   return resultOf(session, { ...followed, ...settled }, { ...how, isFinal: settled?.isNever });
 }
 
-/** FE16: the caller's cap, and not the node, is why the offer stays too low. */
+/** FE16: the caller's cap is why the offer stays too low. Callers repeat after `feeAboveCap`, so only a call that cannot run gets it. */
 function aboveCap(result: Extract<OperationResult, { readonly type: "unfinished" }>): OperationResult {
   const { reason, advice } = fail("feeAboveCap");
-  return { ...result, reason: result.reason === "feeTooLow" ? reason : result.reason, advice: `${advice} ${result.advice}` };
+  const isOver = result.reason === "feeTooLow" && result.mayHappenUntil === "never";
+  return { ...result, reason: isOver ? reason : result.reason, advice: `${advice} ${result.advice}` };
 }
 
 const isRejection = ({ result }: Followed): boolean => result.type !== "executed" && result.mayHappenUntil === "never";

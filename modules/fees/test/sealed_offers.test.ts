@@ -68,13 +68,17 @@ t.test("FE16: a node that advises or quotes far more than it can prove gets a fe
 t.test("FE16: prices that pass the cap after the client has read them give the same reason as those that it has seen", async (t) => {
   const high = { transaction: 5_000, gas: 1_500, sealed: 1_000, blob: 0 };
   let hasRisen = false;
-  const { client } = behind(async (url, init) => {
+  async function rising(url, init) {
     hasRisen ||= init.method === "POST";
     if (!hasRisen || !url.includes("/v1/fees")) return refusing("feeTooLow")(url, init);
     return Response.json({ ...(await (await fetch(url, init)).json()), isDynamic: true, prices: high });
-  });
+  }
+  const connect = () => behind(rising).client;
   const payment = { ...PAYMENT, sealed: false, prove: false, feeCap: 100n };
-  await t.rejects(client.pay(payment), { type: "unfinished", reason: "feeAboveCap", mayHappenUntil: "never" });
+  await t.rejects(connect().pay(payment), { type: "unfinished", reason: "feeAboveCap", mayHappenUntil: "never" });
+  hasRisen = false;
+  const inDoubt = { reason: "feeTooLow", mayHappenUntil: Number, advice: /above your cap/ };
+  await t.rejects(connect().pay({ ...payment, prove: true }), inDoubt, "CL17: the node may have kept it, so it does not count as unsent");
 });
 
 t.test("FE19: floors below those of genesis count only with a proof, and others cause no request", async (t) => {
