@@ -87,6 +87,6 @@ await test("the store is linearizable, and reads without a barrier are not", asy
   console.log(run.text);
   ok(arbitraryEntries > 0, "the faulty member has appended entries");
   const { violation = "No read was stale." } = await register(run.history as Parameters<typeof register>[0]);
-  console.log(`As expected, the checker rejects the reads that skip the barrier: ${violation}`);
   match(violation, /^No order/);
+  console.log(`As expected, the checker rejects the reads that skip the barrier: ${violation}`);
 });

@@ -241,9 +241,9 @@ t.test("OG1: no command, file, log or page of the run speaks of money", async (t
   const written = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && !entry.parentPath.includes("/data") && !entry.name.endsWith(".state"))
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), "utf8"));
-  const page = readFileSync(join(import.meta.dirname, "../..", GUIDE), "utf8");
+  const pages = [GUIDE, "docs/reference/consortium.md"].map((page) => readFileSync(join(import.meta.dirname, "../..", page), "utf8"));
   // Keys and hashes may spell "fee".
-  const lines = [...printed, ...written, page].flatMap((text) => text.replace(/\b[0-9a-f]{8,}\b|\/p2p\/\w+|12D3\w+/g, "").split("\n"));
+  const lines = [...printed, ...written, ...pages].flatMap((text) => text.replace(/\b[0-9a-f]{8,}\b|\/p2p\/\w+|12D3\w+/g, "").split("\n"));
   t.ok(lines.length > 500 && MONEY.test('"feeAsset": 1'));
   t.same([...new Set(lines.filter((line) => MONEY.test(line)))], []);
 });

@@ -1,6 +1,6 @@
 /** `chaos` runs an application with a database on real processes. */
 
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import t from "tap";
@@ -12,11 +12,10 @@ import { writeWallet } from "./wallet.ts";
 t.setTimeout(600_000);
 
 /** The workload sees a row only once the checkers have read its block, so the clients go on for long after the restart. */
-const ALL_KILLED = JSON.stringify({
-  version: 1,
-  faults: [0, 1, 2, 3].map((validator) => ({ type: "kill", validator, unsynced: "kept", at: "4s", for: "1s" })),
-  phases: { faultsMs: "20s" },
-});
+const ALL_KILLED = readFileSync(join(PROJECT_ROOT, "chaos/scenario/library/all_killed.yaml"), "utf8").replace(
+  /faultsMs: \w+/,
+  "faultsMs: 20s",
+);
 
 async function chaos(file, scenario = "all_killed") {
   const args = scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts/chaos.ts"), ["--application", file, "--scenario", scenario, "--json"]);
@@ -31,7 +30,7 @@ t.test("QL1: the database survives the kill of all validators, and inputs come f
       .map(({ sender, grantId }) => ({ sender, operation: "annotate", input: { grantId, size: 8 } })),
   });`;
   const wallet = writeWallet(t, { more });
-  const scenario = join(dirname(wallet), "all_killed.json");
+  const scenario = join(dirname(wallet), "all_killed.yaml");
   writeFileSync(scenario, ALL_KILLED);
   t.match(await chaos(wallet, scenario), { code: 0, ok: true, operations: { results: { "wallet.annotate": { ok: Number } } } });
 });

@@ -83,7 +83,7 @@ t.test("a consortium of four and a candidate", async (t) => {
   });
 });
 
-t.test("the guide's Python example writes", { skip }, async (t) => {
+t.test("the manual's Python example writes", { skip }, async (t) => {
   const blocks = ["docs/operate/consortium.md", "docs/reference/consortium.md"].flatMap((page) => blocksOf(page));
   const [example, output] = blocks
     .filter(({ markers }) => markers["tested-by"] === "test/testnet/consortium.test.ts")
