@@ -44,10 +44,24 @@ export function requireSafeReplacements(entries: readonly Entry[], known: Known,
   const errors = [
     ...entries.flatMap((entry) => (list && isOfApplication(entry, known) && findRepeatError(entry, list)) || []),
     ...replacementsOf(entries, known).flatMap((replacement) => findReplacementError(replacement) ?? []),
+    ...replacementsOf(entries, known).flatMap(({ next }) => findScriptError(next, known, list) ?? []),
     ...(list === undefined ? [] : findUncheckedMigrations(entries, known, list)),
   ];
   if (errors.length > 0) throw usageFailure(errors.join("\n"));
 }
+
+/** QL13. A plan that names the active version runs no script. */
+function findScriptError(next: ModuleApi, known: Known, list: Listed | undefined): string | undefined {
+  const steps = handlersOf(next, known).schemaSteps ?? [];
+  const own = steps.at(-1);
+  if (own?.version !== next.version || list?.modules.some(({ id, version }) => id === next.id && version === next.version)) return;
+  const error = own.database.rehearse(steps.slice(0, -1).map(({ database }) => database));
+  const unless = list === undefined ? ". If the chain runs this version already, leave the file as it is, and pass --node" : "";
+  return error && `the script of version ${next.version} of ${next.name}: ${printable(error)}${unless}`;
+}
+
+const handlersOf = (next: ModuleApi, known: Known): Partial<DefinedApplication["handlers"]> =>
+  (known.find(({ api }) => api === next)?.application as DefinedApplication | undefined)?.handlers ?? {};
 
 /** Only the ledger can see that `activate` has lost rows. */
 function findUncheckedMigrations(entries: readonly Entry[], known: Known, { modules }: Listed): readonly string[] {
@@ -114,8 +128,7 @@ export async function fetchReplacedTables(
 
 /** A version that repeats the script of the one before runs none, so only its `activate` could delete. */
 function discardsOf(next: ModuleApi, known: Known): readonly string[] {
-  const application = known.find(({ api }) => api === next)?.application as DefinedApplication | undefined;
-  const { activate, schemaSteps, database } = application?.handlers ?? {};
+  const { activate, schemaSteps, database } = handlersOf(next, known);
   const canDelete = activate !== undefined || schemaSteps?.at(-1)?.version === next.version;
   return canDelete ? (database?.discards ?? []) : [];
 }

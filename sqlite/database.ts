@@ -6,6 +6,7 @@ import { RULES_VERSION } from "./allowed.ts";
 import { ENGINE_SHA256, hasEngine, provideEngine } from "./build.ts";
 import { connect } from "./connection.ts";
 import { migrate } from "./migration.ts";
+import { findScriptError } from "./rehearsal.ts";
 
 export interface SqliteOptions {
   /** The most that the file may grow to, from 1 to 4,096 MiB. 1,024 when left out. A node needs up to three times as much memory. */
@@ -41,6 +42,10 @@ export function defineDatabase(script: string, options: SqliteOptions, findEngin
     migrate(file, version) {
       load();
       return migrate(file, database, version);
+    },
+    rehearse(earlier) {
+      load();
+      return findScriptError(earlier, database);
     },
   };
   return database;

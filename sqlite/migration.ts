@@ -5,11 +5,25 @@ import { ACTIONS, authorizeScript } from "./allowed.ts";
 import { settle, withEngine } from "./connection.ts";
 import type { Engine } from "./engine.ts";
 import { lossOf, SqlError } from "./error.ts";
-import { completeRebuild, type DroppedTable, recordTable } from "./rebuild.ts";
-import { folded, namesOf, requireUsableSchema, TABLES } from "./schema.ts";
+import { completeRebuild, type Drop, recordTable } from "./rebuild.ts";
+import { folded, namesOf, quoted, requireUsableSchema, TABLES } from "./schema.ts";
 
-type Script = Pick<Database, "script" | "discards">;
+export type Script = Pick<Database, "script" | "discards">;
 
+/** What differs between a chain and a rehearsal. */
+interface Mode {
+  /** Statements that only read or write rows are left out, and `CREATE TABLE … AS SELECT` leaves its table empty. */
+  readonly isSchemaOnly: boolean;
+  /** Called before a table is dropped. Its result is given the table's replacement when the script ends, and may throw a SqlError. */
+  record(drop: Drop): (replacement: string) => void;
+}
+
+interface DroppedTable {
+  readonly origin: string;
+  complete(replacement: string): void;
+}
+
+const SCHEMA_ACTIONS = Object.entries(ACTIONS).flatMap(([name, action]) => (/^(create|drop|alter)/.test(name) ? action : []));
 const REFERENCES = `SELECT DISTINCT name AS child, "table" AS parent FROM (${TABLES}), pragma_foreign_key_list(name)`;
 
 export function migrate(file: PageFile, script: Script, version: number): KeptTables {
@@ -18,7 +32,7 @@ export function migrate(file: PageFile, script: Script, version: number): KeptTa
     const outcome = engine.machine.run({ image: engine.unopened, file, workMax: file.workLeft }, () => {
       engine.open();
       engine.query("BEGIN");
-      const migration = new Migration(engine, script.discards);
+      const migration = new Migration(engine, script.discards, chainModeOf(engine));
       migration.run(script.script);
       engine.query(`PRAGMA user_version = ${version}`);
       engine.query("COMMIT");
@@ -34,8 +48,17 @@ export function migrate(file: PageFile, script: Script, version: number): KeptTa
   });
 }
 
-class Migration {
+const chainModeOf = (engine: Engine): Mode => ({
+  isSchemaOnly: false,
+  record(drop) {
+    const recorded = recordTable(engine, drop);
+    return (replacement) => completeRebuild(engine, replacement, recorded);
+  },
+});
+
+export class Migration {
   readonly #engine: Engine;
+  readonly #mode: Mode;
   readonly #discards: readonly string[];
   /** By its present name, the name that a table had before the script. */
   readonly #origins: Map<string, string>;
@@ -44,8 +67,9 @@ class Migration {
   /** Folded names. A foreign key to one of them may have lost its rows. */
   readonly #droppedParents = new Set<string>();
 
-  constructor(engine: Engine, discards: readonly string[]) {
+  constructor(engine: Engine, discards: readonly string[], mode: Mode) {
     this.#engine = engine;
+    this.#mode = mode;
     this.#discards = discards;
     this.#origins = new Map(this.#tables().map((name) => [name, name]));
   }
@@ -74,10 +98,12 @@ class Migration {
       engine.enforceForeignKeys(dropped === undefined);
       // SQLite would refuse to rename the copy, since views and triggers name a table that is missing until then.
       engine.renameWithoutViews(altered !== undefined && this.#mayBeCopy(altered));
-      engine.step(statement, [], 0);
+      if (!this.#mode.isSchemaOnly || SCHEMA_ACTIONS.some((action) => subjects.has(action))) engine.step(statement, [], 0);
       engine.finalize(statement);
       engine.enforceForeignKeys(true);
       if (before !== undefined) this.#noteRename(before);
+      const filled = this.#mode.isSchemaOnly && subjects.has(ACTIONS.select) ? subjects.get(ACTIONS.createTable) : undefined;
+      if (filled !== undefined) engine.query(`DELETE FROM ${quoted(filled)}`);
       subjects.clear();
     }
     for (const dropped of this.#dropped) this.#replace(dropped);
@@ -88,7 +114,7 @@ class Migration {
   #noteDrop(table: string): void {
     const origin = this.#origins.get(table);
     if (origin !== undefined)
-      this.#dropped.push(recordTable(this.#engine, { table, origin, isDiscarded: this.#discards.includes(origin) }));
+      this.#dropped.push({ origin, complete: this.#mode.record({ table, origin, isDiscarded: this.#discards.includes(origin) }) });
     this.#origins.delete(table);
     this.#droppedParents.add(folded(table));
   }
@@ -117,7 +143,7 @@ class Migration {
     const { origin } = dropped;
     const table = this.#findReplacement(dropped);
     if (table !== undefined) {
-      completeRebuild(this.#engine, table, dropped);
+      dropped.complete(table);
       this.#origins.set(table, origin);
     } else if (!this.#discards.includes(origin)) throw lossOf(origin, `drops the table ${origin}`);
   }

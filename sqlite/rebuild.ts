@@ -6,9 +6,15 @@ import { lossOf, SqlError } from "./error.ts";
 import { TICKS_PER_WORK } from "./machine.ts";
 import { columnsOf, folded, namesOf, quoted } from "./schema.ts";
 
-export interface DroppedTable {
+export interface Drop {
+  readonly table: string;
   /** Its name before the script. */
   readonly origin: string;
+  /** Whether `discards` names it. */
+  readonly isDiscarded: boolean;
+}
+
+interface RecordedTable extends Pick<Drop, "origin"> {
   /** Its indexes and triggers. */
   readonly objects: readonly SqlRow[];
   /** The counter of AUTOINCREMENT. */
@@ -46,10 +52,7 @@ const PARTS = `WITH
   UNION ALL SELECT 'NOT NULL of the column ' || name FROM columns WHERE "notnull"`;
 
 /** Call it before the table is dropped. */
-export function recordTable(
-  engine: Engine,
-  { table, origin, isDiscarded }: { readonly table: string; readonly origin: string; readonly isDiscarded: boolean },
-): DroppedTable {
+export function recordTable(engine: Engine, { table, origin, isDiscarded }: Drop): RecordedTable {
   const columns = columnsOf(engine, table);
   return {
     origin,
@@ -60,7 +63,7 @@ export function recordTable(
 }
 
 /** Throws a SqlError if `table` lacks something of the dropped one. Otherwise `table` gets its counter. */
-export function completeRebuild(engine: Engine, table: string, { origin, objects, sequence, content }: DroppedTable): void {
+export function completeRebuild(engine: Engine, table: string, { origin, objects, sequence, content }: RecordedTable): void {
   const present = namesOf(engine, OBJECTS, table).map(folded);
   const lost = objects.find(({ name }) => !present.includes(folded(name as string)));
   if (lost !== undefined)

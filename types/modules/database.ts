@@ -64,6 +64,8 @@ export interface Database {
   connect(file: PageFile, kept?: KeptTables): Sql;
   /** Runs the script. `version` is the application's. */
   migrate(file: PageFile, version: number): KeptTables;
+  /** QL13: tries the script on the schema that the earlier ones make, oldest first. Returns what is wrong with it, or undefined. */
+  rehearse(earlier: readonly Database[]): string | undefined;
 }
 
 export const PAGES_TABLE = "sqlPages";
