@@ -9,12 +9,15 @@ import { StoreError } from "../storage/errors.ts";
 import { inspectStore, type StoreSummary } from "../storage/inspection.ts";
 
 /** R17: both ways back need a quorum of the other validators. A store does not hold the genesis, so the advice names every case. */
-const AFTER_RESTORE =
-  "make sure that no other process has the key. A full node, also with a new key, or a node with a remote signer: just start it. " +
-  "A validator with its own keys and a third of the weight or more, as among 1 to 3 equal ones, cannot sign on this chain again: " +
-  "put the newest data directory back, or begin a new chain with `sealstone genesis --from-store`. " +
-  "Any other, on a chain with members: start the node (with --resume-signing if it has a counterFile), and run " +
-  "`sealstone validator rotate` when it has caught up. On other chains: start it once with --resume-signing";
+const AFTER_RESTORE = [
+  "make sure that no other process has the key. The rest depends on the node:",
+  "- A full node (even with a new key) or a node with a remote signer: just start it.",
+  "- A validator with a third of the weight or more, such as one of three, cannot sign on this chain again.",
+  "  Put its newest data directory back, or begin a new chain with `sealstone genesis --from-store`.",
+  "- Any other validator, if the chain's validators are fixed: start it once with --resume-signing.",
+  "- Any other validator, if they can change, as in a consortium: start it, and wait until it has caught up.",
+  "  Then run `sealstone validator rotate`. If it has a counterFile, start it with --resume-signing.",
+].join("\n");
 
 export function addStore(program: Command): void {
   const store = program.command("store").description("check, back up or restore a node's data directory");
@@ -62,7 +65,7 @@ export function addStore(program: Command): void {
         });
         const { finalHeight, store: id } = inspectStore(to, { checksAll: false });
         const without = leftOut.map((name) => `\n${name} is damaged and was left out, so the history in it begins anew.`).join("");
-        const text = `Restored to ${to}, up to height ${finalHeight}.${without}\nNext: ${AFTER_RESTORE}.`;
+        const text = `Restored to ${to}, up to height ${finalHeight}.${without}\nNext: ${AFTER_RESTORE}`;
         printResult({ dataDirectory: to, finalHeight, store: id, leftOut, next: AFTER_RESTORE }, { json, text });
       }),
     );

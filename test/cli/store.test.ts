@@ -35,5 +35,5 @@ t.test("R17: sealstone store restore: the advice names the way out for a validat
   await copyStore(directory, backup);
   const { json } = await runSealstone("store", "restore", backup, path.join(root, "restored"), "--json");
   t.same(Object.keys(json), ["dataDirectory", "finalHeight", "store", "leftOut", "next"]);
-  t.match(json.next, /a third of the weight or more.*genesis --from-store.*Any other.*--resume-signing/);
+  t.match(json.next, /a third of the weight or more.*genesis --from-store.*Any other.*--resume-signing/s);
 });
