@@ -99,6 +99,7 @@ const SETTINGS: readonly (Pick<Stage, "isClosed"> & { readonly change?: Change; 
 export const victimsOf = ({ frontEnds }: Plan): readonly string[] => frontEnds.flatMap((name) => [`${name}-c`, `${name}-d`]);
 
 export async function playHostile(world: World, openers: Openers) {
+  world.isHostile = true;
   const liar = new Liar(world.randomOf("lies"));
   const stage: Stage = { world, openers, liar, attacks: [], idle: new Set(), isClosed: isSocket };
   world.wireFaults.add((_, message) => (stage.isClosed(message) ? 404 : undefined));

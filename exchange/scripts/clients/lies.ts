@@ -11,9 +11,16 @@ type Json = Record<string, unknown>;
 /** May change `json` in place. `kind` names what it is, such as a route. */
 export type Change = (kind: string, json: Json) => void;
 
-interface Field {
-  /** The kind and the path. The entries of a list share a name. */
+/** Where a field lies in the messages of one kind. The entries of a list share a place. */
+interface Place {
+  /** The kind and the path. */
   readonly name: string;
+  readonly inner: Map<string, Place>;
+  hasHadLie: boolean;
+}
+
+interface Field {
+  readonly place: Place;
   readonly holder: Json;
   readonly key: string;
 }
@@ -26,7 +33,7 @@ export class Liar {
   count = 0;
   /** The fields that have had no lie yet, each with the last message that had it. */
   readonly left = new Map<string, { readonly kind: string; readonly text: string }>();
-  readonly #falsified = new Set<string>();
+  readonly #kinds = new Map<string, Place>();
   readonly #random: Stream;
 
   constructor(random: Stream) {
@@ -34,42 +41,53 @@ export class Liar {
   }
 
   /** Notes the fields of a message that stays true. */
-  readonly note: Change = (kind, json) => {
-    const fields = this.#fieldsLeftIn(kind, json);
-    const text = fields.length === 0 ? "" : JSON.stringify(json);
-    for (const { name } of fields) this.left.set(name, { kind, text });
-  };
+  readonly note: Change = (kind, json) => void this.#noteFields(kind, json);
 
   /** Changes `json` in place, and says how. Undefined if each field of its kind has had its lie. */
   lieIn(kind: string, json: Json): string | undefined {
-    this.note(kind, json);
-    if (this.#fieldsLeftIn(kind, json).length === 0) {
+    if (this.#noteFields(kind, json).length === 0) {
       // Some fields come only in rare states of the node, so it repeats a message of that time.
       const earlier = [...this.left.values()].find((each) => each.kind === kind);
       if (earlier === undefined) return undefined;
       for (const key of Object.keys(json)) delete json[key];
       Object.assign(json, JSON.parse(earlier.text));
     }
-    const { name, holder, key } = this.#random.pick(this.#fieldsLeftIn(kind, json));
-    this.left.delete(name);
-    this.#falsified.add(name);
+    const { place, holder, key } = this.#random.pick(this.#fieldsLeftIn(kind, json));
+    this.left.delete(place.name);
+    place.hasHadLie = true;
     this.count++;
     holder[key] = this.#random.pick(falseValuesOf(holder[key], key));
-    return `${name} is ${JSON.stringify(holder[key])?.slice(0, 40)}`;
+    return `${place.name} is ${JSON.stringify(holder[key])?.slice(0, 40)}`;
+  }
+
+  #noteFields(kind: string, json: Json): readonly Field[] {
+    const fields = this.#fieldsLeftIn(kind, json);
+    const text = fields.length === 0 ? "" : JSON.stringify(json);
+    for (const { place } of fields) this.left.set(place.name, { kind, text });
+    return fields;
   }
 
   #fieldsLeftIn(kind: string, json: Json): readonly Field[] {
-    return fieldsOf(json, `${kind} `).filter(({ name }) => !this.#falsified.has(name));
+    const fields: Field[] = [];
+    const root = this.#kinds.getOrInsertComputed(kind, () => newPlace(`${kind} `));
+    collectFieldsLeft(json, root, fields);
+    return fields;
   }
 }
 
-function fieldsOf(value: unknown, path: string): readonly Field[] {
-  if (typeof value !== "object" || value === null) return [];
+const newPlace = (name: string): Place => ({ name, inner: new Map(), hasHadLie: false });
+
+/** It runs on every message, and nearly all fields have had their lie. So it makes nothing for those. */
+function collectFieldsLeft(value: unknown, outer: Place, fields: Field[]): void {
+  if (typeof value !== "object" || value === null) return;
   const holder = value as Json;
-  return Object.keys(holder).flatMap((key) => {
-    const name = Array.isArray(value) ? `${path}[]` : `${path}.${key}`;
-    return holder[key] === undefined ? [] : [{ name, holder, key }, ...fieldsOf(holder[key], name)];
-  });
+  for (const key of Object.keys(holder)) {
+    if (holder[key] === undefined) continue;
+    const step = Array.isArray(value) ? "[]" : key;
+    const place = outer.inner.get(step) ?? outer.inner.getOrInsert(step, newPlace(outer.name + (Array.isArray(value) ? step : `.${step}`)));
+    if (!place.hasHadLie) fields.push({ place, holder, key });
+    collectFieldsLeft(holder[key], place, fields);
+  }
 }
 
 /** They keep the field's type where it has one, since a client refuses a malformed response as a whole. */

@@ -60,6 +60,8 @@ export class World implements Cluster {
   onSent: Routing["onSent"] = () => undefined;
   respond: Routing["respond"] = () => undefined;
   rewrite: Routing["rewrite"] = (_, frame) => frame;
+  /** CT10: the node lies. */
+  isHostile = false;
   chainId = "" as ChainId;
   feeAsset = 0;
   readonly #hasTwins: boolean;

@@ -82,6 +82,8 @@ async function trade({ programs: { long, short, signer }, moveMark, setTime }) {
   await moveMark("60500");
   setTime(jumpedMs);
   await until("the index is valid again", async () => (await indexMs()) > jumpedMs);
+  // X50: the contract stays stale until its next mark.
+  await moveMark("60500");
   await short.margin.sell({ market, size: "1", price: "60000" });
   await long.margin.buy({ market, size: "1", price: "60000" });
   await long.margin.buy({ market, size: "0.1", price: "58000" });

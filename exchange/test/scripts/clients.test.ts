@@ -38,6 +38,19 @@ t.test("CT1: a seed has the same trace alone and after others", ON_NODE, async (
   t.same(sweep.events[1], alone.events[0]);
 });
 
+t.test("CT1: a run does not see the memory and processor time of its process", ON_NODE, async (t) => {
+  const script = `
+    (await import("./exchange/scripts/clients/runtime/install.ts")).installRuntime();
+    const usage = () => console.log(JSON.stringify([process.cpuUsage(), process.memoryUsage.rss()]));
+    usage();
+    globalThis.kept = Buffer.alloc(2 ** 26, 1);
+    usage();`;
+  const args = ["--input-type=module", "--eval", script];
+  const { stdout, exitCode } = await runProcess({ command: process.execPath, args, cwd: PROJECT_ROOT, env: {}, deadlineMs: 60_000 });
+  const [before, after] = stdout.split("\n");
+  t.same([exitCode, after], [0, before]);
+});
+
 t.test("CT4: a false refusal ends with exit code 129, the order's history and the replay command", ON_NODE, async (t) => {
   const planting = { SEALSTONE_MUTANT: "busy-gateway-means-never", NODE_OPTIONS: "--import ./simulator/mutants/preload.ts" };
   const { exitCode, stderr } = await simulate("--seeds 3..43", planting);

@@ -14,6 +14,9 @@ interface Running {
 
 type Start = (given: { readonly directory: string; readonly log: (line: string) => void }) => Promise<Running>;
 
+/** A hostile node may lie about whom the agent serves, and a gateway or its store rightly refuses to start then. */
+const OTHER_AGENT = /its owner is|is no agent for/;
+
 /** Resolves when it listens, with a function that gives its present program. */
 export async function superviseGateway(world: World, name: string, start: Start): Promise<() => Program> {
   let starts = 0;
@@ -29,9 +32,8 @@ export async function superviseGateway(world: World, name: string, start: Start)
       // A service manager starts it again while its node fails.
       do {
         running = await start({ directory, log }).catch((error: unknown) => {
-          // A node may lie about whom the agent serves, and the store rightly refuses another owner.
-          const isOtherOwner = error instanceof CommandFailure && error.message.includes("its owner is");
-          if (!(error instanceof ClientError || isOtherOwner)) throw error;
+          const isOtherAgent = world.isHostile && error instanceof CommandFailure && OTHER_AGENT.test(error.message);
+          if (!(error instanceof ClientError || isOtherAgent)) throw error;
           log(`no start: ${error.message}`);
           return sleep(1_000, undefined);
         });

@@ -2,6 +2,7 @@
 
 import fs from "node:fs";
 import { registerHooks, syncBuiltinESMExports } from "node:module";
+import process from "node:process";
 import { installClock } from "./clock.ts";
 
 const STAND_INS = new URL("./stand_ins.ts", import.meta.url).href;
@@ -23,6 +24,7 @@ const REPLACED = new Map([
 export function installRuntime(): void {
   installClock();
   installFiles();
+  installUsage();
   registerHooks({
     resolve: (specifier, context, next) =>
       next(specifier === "node:net" && context.parentURL === FIX_GATEWAY ? STAND_INS : specifier, context),
@@ -32,6 +34,12 @@ export function installRuntime(): void {
       return { format: "module", shortCircuit: true, source: `export * from "${url}?real"; export { ${name} } from "${STAND_INS}";` };
     },
   });
+}
+
+/** A node's status shows what its process uses, and a hostile node derives its lies from that. */
+function installUsage(): void {
+  process.cpuUsage = () => ({ user: 0, system: 0 });
+  process.memoryUsage.rss = () => 2 ** 27;
 }
 
 /** Reads and writes end at once, since a thread pool would end them in any order. No run has a power cut, so nothing is synced. */

@@ -16,6 +16,7 @@ testIsolated(import.meta.filename, "HG2: existing clients trade unchanged", asyn
     t.match(await run("sdk_bot.py"), /done\n$/, "HG1: Hyperliquid's SDK");
     t.match(await run("ccxt_bot.py"), /done\n$/, "HG3: CCXT, by REST and by WebSocket");
   }
-  const title = "HG12, HG13, HG14: Freqtrade leaves by its signal, by its stop, and by a liquidation";
-  await t.test(title, { timeout: 400_000 }, (t) => checkFreqtrade(t, venue, join(folder, "freqtrade")));
+  await t.test("HG12, HG13, HG14: Freqtrade leaves by its signal, by its stop, and by a liquidation", { timeout: 400_000 }, (t) =>
+    checkFreqtrade(t, venue, join(folder, "freqtrade")),
+  );
 });

@@ -24,6 +24,8 @@ class Commanded(IStrategy):
     def bot_loop_start(self, **_):
         # Freqtrade would wait for the next candle after each exit.
         self.unlock_reason("Auto lock")
+        # As the manual advises. Freqtrade would notice a liquidation only at its next half-hourly refresh.
+        self.wallets.update()
 
     def leverage(self, **_):
         return 10
