@@ -12,6 +12,7 @@ import { unreachable } from "../types/assert.ts";
 import { manualPages, type Page, readPage } from "./docs/blocks.ts";
 import { previousPages } from "./docs/previous_manual.ts";
 import { findStale, writeReference } from "./docs/reference/stored.ts";
+import { readShard } from "./gate/options.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
 const COMMANDS = ["serve", "build", "generate", "check", "run"] as const;
@@ -20,6 +21,7 @@ const OPTIONS = {
   port: { type: "string", value: "N", about: "serve: the port on 127.0.0.1, or the next free one (5173)" },
   verbose: { type: "boolean", about: "run: print each block with its output" },
   previous: { type: "boolean", about: "run: take the pages of the previous release; by default those whose blocks have changed since" },
+  shard: { type: "string", value: "I/N", about: "run: only every Nth page, from the Ith on" },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
@@ -58,10 +60,14 @@ async function main(args: readonly string[]): Promise<number> {
       return generate();
     case "check":
       return report(await (await import("./docs/check.ts")).checkManual());
-    case "run":
-      return run(values.previous === true ? previousPages(words.slice(1)) : pagesAt(words.slice(1)), {
-        isVerbose: values.verbose === true,
-      });
+    case "run": {
+      const { index, count } = readShard(values.shard ?? "1/1");
+      const pages = values.previous === true ? previousPages(words.slice(1)) : pagesAt(words.slice(1));
+      return run(
+        pages.filter((_, at) => at % count === index - 1),
+        { isVerbose: values.verbose === true },
+      );
+    }
     default:
       return unreachable(command);
   }

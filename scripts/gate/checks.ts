@@ -44,6 +44,8 @@ export const LARGE_HEAP_FLAGS = ["--min-semi-space-size=64", "--max-semi-space-s
 const COVERING_SEEDS = "1..3";
 /** A slice takes two to ten minutes. */
 const MUTANT_SLICES = 40;
+/** As one task those pages would be the longest of the rotation, which must keep that much time free in every turn. */
+const PREVIOUS_MANUAL_SHARDS = 4;
 /** A change in one of these files or folders selects the checks that rotate as them. */
 const SUBJECTS = {
   package: ["package.json", "cli/", "exchange/cli/", "scripts/entries/", "scripts/package/"],
@@ -207,11 +209,14 @@ function packageChecks(tool: MakeCheck): Check[] {
   const all = manualPages().map(readPage);
   const pages = all.filter((page) => hasBlocksToRun(page) && !page.installsPackage).map(({ path }) => path);
   const installing = all.filter((page) => page.installsPackage).map(({ path }) => path);
-  const previous = tool("the previous release's code blocks", "package", "scripts/docs.ts", "run", "--previous");
+  const previous = Array.from({ length: hasCommit(PREVIOUS_RELEASE) ? PREVIOUS_MANUAL_SHARDS : 0 }, (_, index) => {
+    const shard = `${index + 1}/${PREVIOUS_MANUAL_SHARDS}`;
+    return tool(`the previous release's code blocks, ${shard}`, "package", "scripts/docs.ts", "run", "--previous", "--shard", shard);
+  });
   return [
     rotating(tool("the package, installed and run", "package", "scripts/package.ts", "--check"), [...SUBJECTS.package, ...installing]),
     ...pages.map((path) => rotating(tool(`the code blocks of ${path}`, "package", "scripts/docs.ts", "run", path), [path])),
-    ...(hasCommit(PREVIOUS_RELEASE) ? [rotating(previous, ["README.md", "docs/", "exchange/docs/"])] : []),
+    ...previous.map((check) => rotating(check, ["README.md", "docs/", "exchange/docs/"])),
     rotating(tool("the manual's site, built and searched", "package", "scripts/docs.ts", "build"), [...SUBJECTS.site, ...manualPages()]),
   ];
 }

@@ -102,7 +102,7 @@ export function readJobCount(text: string | undefined): number {
   return integerOf(text, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: Math.min(availableParallelism(), JOBS_MAX) });
 }
 
-function readShard(text: string): Shard {
+export function readShard(text: string): Shard {
   const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? [];
   if (index >= 1 && index <= count && count <= SHARDS_MAX) return { index, count };
   throw usageFailure(`--shard must be I/N with 1 ≤ I ≤ N ≤ ${SHARDS_MAX}, such as 2/4, not ${JSON.stringify(text)}`);
