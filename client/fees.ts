@@ -59,6 +59,8 @@ export type FeeError = "badFee" | "feeAboveCap" | "feeTooLow";
 
 /** FE16: a sealed transaction pays all that it offers, so a node's word raises that to at most this many times what is proven. */
 export const UNPROVEN_MULTIPLE_MAX = 4;
+/** X28: all sealed transactions with up to this many operations look alike. */
+export const COMMON_GAS_LIMIT = 3;
 /** The default cap allows for weights up to this much gas in each slot. A node could claim any weight. */
 const CAP_GAS_PER_SLOT = 16;
 const { place, quote: quoteKind, cancel, cancelAll } = MARKET_OPERATION_KINDS;
@@ -81,9 +83,7 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   const floors = kind === "sealed" ? (request.floors ?? genesisFloorsOf(genesis)) : NO_FLOORS;
   if (given !== undefined && given < costAt(floors, slots, "sealed")) return "feeTooLow";
   if (given !== undefined) return given > (ownCap ?? given) ? "feeAboveCap" : given;
-  const hidden = kind === "sealed" && request.isPadded === true && quote !== undefined ? hiddenWeightsOf(quote) : [];
-  const slotGas = Math.min(CAP_GAS_PER_SLOT, Math.max(1, ...hidden.map((weight) => weight.gas)));
-  const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote, request));
+  const gas = paidGasOf(request);
   const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
   const capGas = Math.min(gas, Math.max(CAP_GAS_PER_SLOT * slots, kind === "sealed" ? 0 : (request.declaredGas ?? 0)));
   const highest = BigInt(PRICE_MULTIPLE_MAX) * cost(capFloorsOf(genesis), capGas);
@@ -102,6 +102,18 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   // FE3: the sender must have its whole offer, and may have other transactions waiting.
   const affordable = available === undefined || available < 0n ? advised : min(advised, available / 4n);
   return spread(min(cap, max(needed, affordable)));
+}
+
+/** The gas limit that a sealed transaction shows. */
+export const gasLimitOf = (operations: readonly Operation[], { isPadded }: { readonly isPadded: boolean }): number =>
+  isPadded ? Math.max(operations.length, COMMON_GAS_LIMIT) : operations.length;
+
+/** The gas that an advised offer pays for. A padded sealed one counts each slot as the heaviest of the kinds that it hides (X28). */
+export function paidGasOf(request: Pick<OfferRequest, "quote" | "operations" | "kind" | "slots" | "isPadded" | "transactionKind">): number {
+  const { quote, operations, kind, slots = operations.length } = request;
+  const hidden = kind === "sealed" && request.isPadded === true && quote !== undefined ? hiddenWeightsOf(quote) : [];
+  const slotGas = Math.min(CAP_GAS_PER_SLOT, Math.max(1, ...hidden.map((weight) => weight.gas)));
+  return Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote, request));
 }
 
 /** It is also below 2^16, however high a caller's own cap is. */

@@ -1,21 +1,12 @@
 /** CL66, CL67: which calls of `createClient` and `createTrader` may share a transaction, and how much one holds. It signs nothing. */
 
 import type { FeeQuote } from "../types/fees/routes.ts";
-import {
-  ENTRIES_CLASS_MAX,
-  ENTRY_GAS,
-  gasForWork,
-  laneEntriesOf,
-  MOVEMENT_WORK,
-  PART_WEIGHT,
-  RESERVED_CLASS_MAX,
-  reservedWorkOf,
-} from "../types/fees/work.ts";
+import { ENTRY_GAS, gasForWork, MOVEMENT_WORK, PART_WEIGHT, RESERVED_CLASS_MAX, reservedWorkOf } from "../types/fees/work.ts";
 import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import { isLongKind, LONG_KINDS } from "../types/modules/long_operation.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
 import type { ExecutedStatus } from "./answers.ts";
-import { type FeeOptions, gasOf } from "./fees.ts";
+import { type FeeOptions, gasLimitOf, gasOf, paidGasOf } from "./fees.ts";
 import { hasParts, isAllOrNone, quotesParts, sideCountOf } from "./gas.ts";
 import { createJoiner, type Joinable } from "./joiner.ts";
 import { findOperationsError } from "./operations.ts";
@@ -45,14 +36,18 @@ export interface Shareable {
 
 /** So many fill size class 4. */
 const JOINED_SLOTS_MAX = 63;
-/** The most that a ciphertext may always have (GW20). */
-const JOINED_GAS_MAX = ENTRY_GAS * laneEntriesOf(ENTRIES_CLASS_MAX);
+const OPEN_GAS_MAX = 2_048;
+const reservedGasOf = (sizeClass: number): number => gasForWork(reservedWorkOf(sizeClass));
+/** GW20: the most gas whose work a ciphertext can have reserved. */
+const SEALED_GAS_MAX = reservedGasOf(RESERVED_CLASS_MAX);
 /** CL67: calls that wait for a turn must do so in their joiner, where they fill transactions. In a later queue they would stay as small
  *  transactions, and a steady stream of calls would fall further and further behind. */
 export const JOINED_LIMITS = {
   payments: { sizeMax: JOINED_SLOTS_MAX, underWayMax: IN_FLIGHT_MAX },
-  /** CL68: so many full transactions take a fifth of the work that a block has for its sealed lane. */
-  modules: { sizeMax: JOINED_SLOTS_MAX, underWayMax: 8 },
+  /** So many full transactions have an eighth of a block's gas. */
+  openModules: { sizeMax: JOINED_SLOTS_MAX, underWayMax: 8 },
+  /** So many full ciphertexts take a quarter of a sealed lane's entries (GW20). */
+  sealedModules: { sizeMax: JOINED_SLOTS_MAX, underWayMax: 16 },
   /** Open calls on a database need no size class. Such a transaction has an eighth of a block's gas, and two blocks are under way. */
   database: { sizeMax: 8 * JOINED_SLOTS_MAX, underWayMax: 16 },
   unbounded: { sizeMax: JOINED_SLOTS_MAX, underWayMax: Number.POSITIVE_INFINITY },
@@ -100,32 +95,53 @@ export function canShare(call: Shareable, { isSealed, isAsked }: Readonly<Record
 }
 
 /** A call's share of a transaction, in slots. Gas counts as the same share of its own bound. */
-export function joinedSizeOf({ slots, spareSlots = 0, declaredGas = 0 }: Shareable): number {
+export function joinedSizeOf({ slots, spareSlots = 0, declaredGas = 0 }: Shareable, { isOpen }: { readonly isOpen: boolean }): number {
   if (!hasModules(slots)) return slots.length + spareSlots;
-  return Math.max(slots.length + spareSlots + 1, ((declaredGas + PART_WEIGHT.gas) * JOINED_SLOTS_MAX) / JOINED_GAS_MAX);
+  // Each call is counted with a part slot, which the first one does not have.
+  const gasMax = isOpen ? OPEN_GAS_MAX : SEALED_GAS_MAX + PART_WEIGHT.gas;
+  return Math.max(slots.length + spareSlots + 1, ((declaredGas + PART_WEIGHT.gas) * JOINED_SLOTS_MAX) / gasMax);
 }
 
-/** The size class that holds the slots, and for joined calls also their gas (GW20). Undefined if they must be parted. */
+/** CL68: the size class that holds the slots and reserves their work (GW20), so that they cannot fail in public as `blockFull`. If no class
+ *  reserves that much, it is undefined for calls that can be parted, and otherwise the class that reserves most.
+ *  `isFeeFlat`: the fee does not follow the gas, so the class must not show it either. */
 export function sizeClassOf(
   slots: readonly Operation[],
   quote: FeeQuote | undefined,
-  { isSealed, canPart }: { readonly isSealed: boolean; readonly canPart?: boolean | undefined },
+  {
+    isSealed,
+    canPart = false,
+    isPadded = true,
+    isFeeFlat = false,
+  }: { readonly isSealed: boolean } & Partial<Record<"canPart" | "isPadded" | "isFeeFlat", boolean | undefined>>,
 ): number | undefined {
   // Class n holds 4 · 2^n − 1 slots.
-  const bySlots = Math.max(0, Math.ceil(Math.log2(slots.length + 1)) - 2);
-  if (canPart !== true) return bySlots;
+  let sizeClass = Math.max(0, Math.ceil(Math.log2(slots.length + 1)) - 2);
   const chainHasParts = quotesParts(quote);
-  if (hasParts(slots) && !chainHasParts) return undefined;
-  if (!isSealed || quote === undefined) return bySlots;
-  const gas = gasOf(slots, quote);
-  // Alone, each payment and order would have its work reserved, and so could not fail in public as `blockFull`.
-  if (chainHasParts && !hasModules(slots)) {
-    for (let sizeClass = bySlots; sizeClass <= Math.max(bySlots, RESERVED_CLASS_MAX); sizeClass++)
-      if (gas <= gasForWork(reservedWorkOf(sizeClass))) return sizeClass;
-    return undefined;
-  }
-  if (gas > (chainHasParts ? JOINED_GAS_MAX : ENTRY_GAS)) return undefined;
-  return Math.max(bySlots, Math.ceil(Math.log2(gas / ENTRY_GAS)));
+  if (canPart && hasParts(slots) && !chainHasParts) return undefined;
+  if (!isSealed || quote === undefined) return sizeClass;
+  if (!chainHasParts) return canPart && gasOf(slots, quote) > ENTRY_GAS ? undefined : sizeClass;
+  // X28: by the true gas, weights would let the class tell an order from a cancel.
+  const gas = paidGasOf({ kind: "sealed", operations: slots, slots: gasLimitOf(slots, { isPadded }), isPadded, quote });
+  if (canPart && gas > SEALED_GAS_MAX) return undefined;
+  const shownGas = isFeeFlat ? Math.max(gas, heaviestGasOf(slots, quote)) : gas;
+  while (sizeClass < RESERVED_CLASS_MAX && shownGas > reservedGasOf(sizeClass)) sizeClass++;
+  return sizeClass;
+}
+
+/** X28: the gas if each operation of a module were that module's heaviest. */
+function heaviestGasOf(slots: readonly Operation[], quote: FeeQuote): number {
+  const weights = [...quote.weights, ...(quote.furtherWeights ?? [])].filter(({ kind }) => kind === LONG_KINDS.head);
+  const byModule = Map.groupBy(
+    weights.toSorted((left, right) => right.gas - left.gas),
+    ({ module }) => module,
+  );
+  // The index of a head holds the module, and above it the operation's number.
+  const heaviest = slots.map((slot) => {
+    const weight = slot.kind === LONG_KINDS.head ? byModule.get(slot.index & 0xff)?.[0] : undefined;
+    return weight === undefined ? slot : { ...slot, index: weight.module | (weight.operation << 8) };
+  });
+  return gasOf(heaviest, quote);
 }
 
 /** Returns a function that gives each call the result of the transaction in which it was sent. By default the sender's queue bounds what

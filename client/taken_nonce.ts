@@ -4,9 +4,10 @@
 import "./codecs.ts";
 
 import { hashTransaction } from "../crypto/hashes.ts";
-import { createBoundedMap } from "../types/collections/bounded_map.ts";
+import { type BoundedMap, createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { AccountId, TransactionHash } from "../types/ids.ts";
 import { sealedEnvelopeCodec } from "../types/sealing/envelope.ts";
+import { FREE_NONCE_MIN } from "../types/sealing/key_holder.ts";
 import { TRANSACTION_CODES } from "../types/transactions/result_codes.ts";
 import { signedTransactionCodec } from "../types/transactions/transaction.ts";
 import type { FollowResult } from "./follow.ts";
@@ -31,6 +32,8 @@ const NONCE_TAKEN: readonly unknown[] = ["nonceConflict", "nonceReplayed", "nonc
 const SEARCH = { withinMs: 5_000, pauseMs: 100, pageCount: 100, readsAtOnce: 8 } as const;
 /** The key and nonce of transactions that were read, so that a retry goes on where the last search ended. Their hash vouches for them. */
 const signedWith = createBoundedMap<TransactionHash, { readonly key: AccountId; readonly nonce: number }>(8_192);
+/** For a key and nonce, the cursor above which the history cannot have that nonce. It is one node's word, so each node has its own. */
+const cursorsOf = new WeakMap<NonceQuery["rpc"], BoundedMap<string, string>>();
 
 /** L4: a receipt with such a code has used its nonce. */
 export const hasRun = (code: number | undefined): boolean => code === TRANSACTION_CODES.ok || code === TRANSACTION_CODES.operationsFailed;
@@ -52,7 +55,7 @@ export async function findNonceUse(query: NonceQuery): Promise<number | undefine
   const isOver = (): boolean => performance.now() >= endMs || signal?.aborted === true;
   const asked = new Set<TransactionHash>();
   let other: TransactionHash | undefined;
-  // Each round begins with the newest page, where the transaction may just have appeared, and goes twice as far back.
+  // Each round begins with the newest page that may have the transaction, which may just have appeared, and goes twice as far back.
   for (let pagesMax = 1; !isOver(); pagesMax *= 2) {
     const found = other ?? (await searchHistory(query, { pagesMax, asked, isOver }));
     if (found === "noHistory") return undefined;
@@ -70,7 +73,18 @@ async function searchHistory(
   { pagesMax, asked, isOver }: { readonly pagesMax: number; readonly asked: Set<TransactionHash>; isOver(): boolean },
 ): Promise<TransactionHash | "noHistory" | undefined> {
   const { rpc, sender, key = sender, nonce, own, signal } = query;
-  let before: string | undefined;
+  const cursors = cursorsOf.get(rpc) ?? createBoundedMap<string, string>(NONCE_WINDOW);
+  cursorsOf.set(rpc, cursors);
+  /** Returns the nonce of each transaction that the key has signed. */
+  async function noncesOf(hashes: readonly TransactionHash[]): Promise<(number | undefined)[]> {
+    const unread = hashes.filter((hash) => !signedWith.has(hash) && !asked.has(hash));
+    for (const hash of unread) asked.add(hash);
+    await Promise.all(unread.map((hash) => readNonce(hash, query)));
+    return hashes.map((hash) => signedWith.get(hash)).map((signed) => (signed?.key === key ? signed.nonce : undefined));
+  }
+  // L3: the window has passed the nonce, so no newer transaction has it. A free nonce does not move the window (MK41).
+  const isPast = (used: number | undefined): boolean => used !== undefined && used >= nonce + NONCE_WINDOW && used < FREE_NONCE_MIN;
+  let before = cursors.get(`${key} ${nonce}`);
   for (let pages = 0; pages < pagesMax && !isOver(); pages++) {
     const page = await rpc.history({ account: sender, before, count: SEARCH.pageCount }, { signal });
     if (!page.ok) return pages === 0 ? "noHistory" : undefined;
@@ -79,15 +93,14 @@ async function searchHistory(
     );
     for (let at = 0; at < hashes.length && !isOver(); at += SEARCH.readsAtOnce) {
       const some = hashes.slice(at, at + SEARCH.readsAtOnce);
-      const unread = some.filter((hash) => !signedWith.has(hash) && !asked.has(hash));
-      for (const hash of unread) asked.add(hash);
-      await Promise.all(unread.map((hash) => readNonce(hash, query)));
-      for (const hash of some) {
-        const signed = signedWith.get(hash);
-        if (signed?.key !== key) continue;
-        if (signed.nonce === nonce) return hash;
-        // L3: the window had not reached the nonce yet, so no older transaction has it.
-        if (signed.nonce <= nonce - NONCE_WINDOW) return undefined;
+      const nonces = await noncesOf(some);
+      if (nonces.includes(nonce)) return some[nonces.indexOf(nonce)];
+      // L3: the window had not reached the nonce yet, so no older transaction has it.
+      if (nonces.some((used) => used !== undefined && used <= nonce - NONCE_WINDOW)) return undefined;
+      // A busy program sends faster than all its transactions can be read, so such a page is left out for good.
+      if (nonces.some(isPast) && (await noncesOf(hashes.slice(-1))).some(isPast)) {
+        if (page.value.next !== undefined) cursors.set(`${key} ${nonce}`, page.value.next);
+        break;
       }
     }
     before = page.value.next;

@@ -20,8 +20,11 @@ import {
   BLOCK_WORK_MAX,
   ENTRY_GAS,
   EXPIRY_WORK,
+  LANE_SEALED_MAX,
   laneEntriesOf,
   reservedWorkOf,
+  revision6EntriesOf,
+  revision6ReservedWorkOf,
   SEALED_WORK_RESERVED,
 } from "../types/fees/work.ts";
 import type { ChainParameters } from "../types/genesis.ts";
@@ -147,8 +150,9 @@ export class BlockExecutor {
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
     const tail = work.isOn ? tailOf(block, executor.meter.weights) : undefined;
     const tailWork = Math.max(0, (tail?.work ?? 0) - listedWork);
-    work.beginLane({ sealedWork: this.#sealedWorkOf(block), tailWork });
-    const lane = this.#executeLane(block, used);
+    const reservations = this.#reservationsOf(block);
+    work.beginLane({ sealedWork: reservations.reduce((sum, each) => sum + each, 0), tailWork });
+    const lane = this.#executeLane(block, reservations, used);
     work.beginBundle();
     const beforeBundle = work.spent;
     if (built !== undefined) fees?.beginOpen();
@@ -242,14 +246,17 @@ export class BlockExecutor {
     }
   }
 
-  /** GW10, GW20: the work that is reserved for the sealed lane. */
-  #sealedWorkOf({ transactions, opened }: ExecutableBlock): number {
-    if (!this.#state.changes.joinedCalls) return SEALED_WORK_RESERVED * opened.length;
-    return transactions.slice(0, opened.length).reduce((sum, { sealed }) => sum + reservedWorkOf(sealed?.sizeClass ?? 0), 0);
+  /** GW10, GW20: the work that is reserved for each transaction of the sealed lane. */
+  #reservationsOf({ transactions, opened }: ExecutableBlock): readonly number[] {
+    if (!this.#state.changes.joinedCalls) return opened.map(() => SEALED_WORK_RESERVED);
+    const classes = transactions.slice(0, opened.length).map(({ sealed }) => sealed?.sizeClass ?? 0);
+    // A lane with more entries was ordered before the revision was raised.
+    const fits = classes.reduce((sum, sizeClass) => sum + revision6EntriesOf(sizeClass), 0) <= LANE_SEALED_MAX;
+    return classes.map(this.#state.changes.largeClasses && fits ? revision6ReservedWorkOf : reservedWorkOf);
   }
 
   /** L14, L15: the whole sealed lane is charged before any content runs, so no content changes who can pay. */
-  #executeLane({ transactions, opened }: ExecutableBlock, used: Float64Array): readonly Outcome[] {
+  #executeLane({ transactions, opened }: ExecutableBlock, reservations: readonly number[], used: Float64Array): readonly Outcome[] {
     assert(opened.length <= transactions.length, "L14: nothing was opened that is not in the block");
     const lane = transactions.slice(0, opened.length);
     assert(
@@ -273,7 +280,7 @@ export class BlockExecutor {
       return outcome;
     };
     if (!joinedCalls) return lane.map(run);
-    return lane.map((each, index) => work.withReserved(reservedWorkOf(each.sealed?.sizeClass ?? 0), () => run(each, index)));
+    return lane.map((each, index) => work.withReserved(reservations[index] as number, () => run(each, index)));
   }
 
   /** Executes what follows the lane, and returns the outcomes of both. SP7: an open transaction that is not an object does not become one. */

@@ -110,6 +110,7 @@ export const LISTED_MODULES: readonly ListedEntry<ModuleEntry>[] = [
   ...REVISION_MODULES.slice(0, -1).map((api) => ({
     api,
     state: async () => ({ state: (await import("./revision/state/index.ts")).revisionStateOf(api.version) }),
+    commands: () => import("./revision/commands.ts"),
   })),
   {
     api: revision,

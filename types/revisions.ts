@@ -14,7 +14,7 @@ export interface Change {
 }
 
 /** The revision that new chains start with. Declarations, fixtures and seeds of all revisions follow from it. */
-export const LATEST_REVISION: number = 5;
+export const LATEST_REVISION: number = 6;
 
 /** Every revision that a chain can have, from 0. */
 export const REVISIONS: readonly number[] = Array.from({ length: LATEST_REVISION + 1 }, (_, revision) => revision);
@@ -338,6 +338,16 @@ export const CHANGES = {
     without: "A thief with an issuer's key can block its replacement for ever, by running the account's totals up to 2^128.",
   },
   ...REVISION_5_CHANGES,
+  largeClasses: {
+    revision: 6,
+    modules: ["kernel"],
+    without: "In a busy block, an encrypted call with more than 26 KB of input can be decrypted and then not run.",
+  },
+  offersToWriters: {
+    revision: 6,
+    modules: ["consortium"],
+    without: "A hostile member can keep another from changing its owner, by claiming each new key first.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -32,6 +32,7 @@ import { createFinalityProofsChecker } from "./finality_proofs.ts";
 import { createForeignSignaturesChecker } from "./foreign_signatures.ts";
 import { createGrowthChecker } from "./growth.ts";
 import { createJustificationChecker } from "./justification.ts";
+import { createLargeClasses, type LargeClasses } from "./large_classes.ts";
 import { createTurnsChecker } from "./leaders_turn.ts";
 import { createLeaks } from "./leaked_shares.ts";
 import { createLeaseChecker } from "./lease.ts";
@@ -132,8 +133,9 @@ export function createChangingSetCheckers(given: {
   const epochs: ConsensusCheckers[] = [];
   const chain = createFinalChain(cluster);
   const activation = createFastActivation(cluster, scenario);
+  const largeClasses = createLargeClasses(cluster, scenario);
   // Shared between epochs, because a sealed lane omits what its ancestors ordered in any epoch.
-  const sealed = { blocks: createSealedBlocks(cluster.window), isUndisturbed: hasNoFaults(scenario), scenario };
+  const sealed = { blocks: createSealedBlocks(cluster.window), isUndisturbed: hasNoFaults(scenario), scenario, largeClasses };
   const ofEpoch = (inEpoch: CheckedCluster): readonly Checker[] => {
     const consensus = createConsensusCheckers({ ...given, cluster: inEpoch, activation });
     epochs.push(consensus);
@@ -142,6 +144,7 @@ export function createChangingSetCheckers(given: {
   };
   const checkers = [
     activation,
+    ...(scenario.sealing === undefined ? [] : [largeClasses]),
     createBoundariesChecker(withLocalKeys(cluster, scenario), scenario),
     createSetChangesChecker(cluster, scenario),
     createByEpochChecker(createSets(cluster, scenario), ofEpoch, cluster.window),
@@ -245,14 +248,27 @@ export function createConsensusCheckers({
 /** Secrecy and censorship resistance are checked only with at most f Byzantine validators, since they do not hold beyond that. */
 export function createSealingCheckers(
   cluster: CheckedCluster,
-  given: { readonly chain: FinalChain; readonly isUndisturbed: boolean; readonly blocks?: SealedBlocks; readonly scenario?: Scenario },
+  given: {
+    readonly chain: FinalChain;
+    readonly isUndisturbed: boolean;
+    readonly blocks?: SealedBlocks;
+    readonly scenario?: Scenario;
+    /** That of the whole chain, for the checkers of one epoch. */
+    readonly largeClasses?: LargeClasses;
+  },
 ): readonly Checker[] {
-  const { chain, isUndisturbed, blocks = createSealedBlocks(cluster.window) } = given;
+  const {
+    chain,
+    isUndisturbed,
+    blocks = createSealedBlocks(cluster.window),
+    largeClasses = createLargeClasses(cluster, given.scenario),
+  } = given;
   const holders = holdersOf(cluster);
   const irrevocable = createIrrevocable(cluster, blocks);
   const leaks = createLeaks(cluster, blocks);
   const isBroken = holders.filter((holder) => !cluster.honest.has(holder)).length > faultyMax(holders.length);
   return [
+    ...(given.largeClasses === undefined ? [largeClasses] : []),
     createShareDisciplineChecker(cluster, { blocks, irrevocable }),
     ...(isBroken
       ? []
@@ -260,8 +276,8 @@ export function createSealingCheckers(
           createSecrecyChecker(cluster, { blocks, irrevocable, leaks }),
           createEavesdropper(cluster, { blocks, irrevocable, leaks, suite: cluster.sealingSuite }),
         ]),
-    createSealedLaneChecker(cluster, { blocks, isUndisturbed }),
-    ...(isBroken ? [] : [withSecondNodesLists(createNoCensorshipChecker(cluster, { blocks, chain }), given.scenario)]),
+    createSealedLaneChecker(cluster, { blocks, isUndisturbed, largeClasses }),
+    ...(isBroken ? [] : [withSecondNodesLists(createNoCensorshipChecker(cluster, { blocks, chain, largeClasses }), given.scenario)]),
     createSameOpeningsChecker(cluster),
   ];
 }

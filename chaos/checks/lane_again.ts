@@ -30,8 +30,8 @@ export function laneAgain(given: {
   /** f + 1. */
   readonly threshold: number;
   readonly rules: ProtocolRules;
-  /** GW20: ciphertexts count by their size classes. */
-  readonly countsEntries?: boolean;
+  /** GW20: by size class, the entries that a ciphertext takes. Left out: no entries count. */
+  readonly entriesByClass?: readonly number[];
 }): readonly string[] {
   const { height, lists, below, threshold, rules } = given;
   const lot = rules === 1 ? "" : listsRootOf(lists);
@@ -50,8 +50,8 @@ export function laneAgain(given: {
   let entries = 0;
   for (const { entry } of ranked) {
     bytes += ENVELOPE_BYTES + 256 * 2 ** entry.sizeClass;
-    entries += [1, 2, 4][entry.sizeClass] ?? 8;
-    if (lane.length === LANE_MAX || bytes > LANE_BYTES_MAX || (given.countsEntries === true && entries > 512)) break;
+    entries += given.entriesByClass?.[entry.sizeClass] ?? 0;
+    if (lane.length === LANE_MAX || bytes > LANE_BYTES_MAX || entries > 512) break;
     lane.push(entry.id);
   }
   return lane;

@@ -9,6 +9,7 @@ import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { CHAIN_EVENTS, type FinalChain } from "./final_chain.ts";
 import { EXPIRY_HEIGHTS_MAX, orderedBelow } from "./lane_again.ts";
+import type { LargeClasses } from "./large_classes.ts";
 import { SEALED_BLOCK_EVENTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
 import { holderOf, holdersOf } from "./sets.ts";
 import { brief, reporterOf } from "./violations.ts";
@@ -18,13 +19,15 @@ const UNOPENED_MAX = 16;
 const VIEWS_MAX = 4_096;
 /** A lane with fewer transactions is below every limit on count and bytes. */
 const SMALL_LANE_MAX = 64;
+/** GW20: the same, if the lists name a ciphertext of size class 7 or 8. Class 8 fills a lane by bytes, and from revision 6 by entries. */
+const LARGE_LANE_MAX = { before: 63, fromRevision6: 30 };
 
 /** The ids that all lists of one validator and view name, with their expiry heights. */
 type Named = Map<string, number>;
 
 export function createNoCensorshipChecker(
   cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
-  { blocks, chain }: { readonly blocks: SealedBlocks; readonly chain: FinalChain },
+  { blocks, chain, largeClasses }: { readonly blocks: SealedBlocks; readonly chain: FinalChain; readonly largeClasses: LargeClasses },
 ): Checker {
   const { honest } = cluster;
   const views = new RecentMap<number, Map<number, Named>>(VIEWS_MAX, blocks.window);
@@ -44,7 +47,10 @@ export function createNoCensorshipChecker(
   function validate(header: BlockHeader, block: SealedBlock, atUs: number): Violation | undefined {
     if (header.keyId === (ZERO_HASH as string) || header.height - header.executedHeight > UNOPENED_MAX) return undefined;
     const byValidator = views.get(header.view);
-    if (byValidator === undefined || block.lane.length >= SMALL_LANE_MAX) return undefined;
+    const hasLarge = block.lists.some(({ entries }) => entries.some(({ sizeClass }) => sizeClass >= 7));
+    const largeMax = LARGE_LANE_MAX[largeClasses.isInForce(header.executedHeight) === false ? "before" : "fromRevision6"];
+    const laneMax = hasLarge ? largeMax : SMALL_LANE_MAX;
+    if (byValidator === undefined || block.lane.length >= laneMax) return undefined;
     const others = holdersOf(cluster).filter((validator) => honest.has(validator) && validator !== holderOf(cluster, header.proposer));
     const [first, ...rest] = others.map((validator) => byValidator.get(validator));
     if (first === undefined || rest.some((named) => named === undefined)) return undefined;

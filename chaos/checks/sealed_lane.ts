@@ -13,6 +13,7 @@ import { RecentMap } from "../trace/recent_map.ts";
 import { bodyOf } from "./bodies.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { EXPIRY_HEIGHTS_MAX, laneAgain } from "./lane_again.ts";
+import type { LargeClasses } from "./large_classes.ts";
 import { faultyMax, SEALED_BLOCK_EVENTS, type SealedBlock, type SealedBlocks } from "./sealed_blocks.ts";
 import { holderOf, holdersOf, validatorIndexOf } from "./sets.ts";
 import { brief, reporterOf } from "./violations.ts";
@@ -28,7 +29,11 @@ const SEALED_KIND = 2;
 
 export function createSealedLaneChecker(
   cluster: CheckedCluster,
-  { blocks, isUndisturbed }: { readonly blocks: SealedBlocks; readonly isUndisturbed: boolean },
+  {
+    blocks,
+    isUndisturbed,
+    largeClasses,
+  }: { readonly blocks: SealedBlocks; readonly isUndisturbed: boolean; readonly largeClasses: LargeClasses },
 ): Checker {
   const { honest, membership, sealingSuite } = cluster;
   const count = holdersOf(cluster).length;
@@ -111,7 +116,10 @@ export function createSealedLaneChecker(
     const given = { height: header.height, rules: header.rules, lists, below, threshold: count - quorum + 1 };
     // GW7, GW20. A chain that began without a bound may have got it by a plan.
     const changes = changesOf(cluster.revision ?? 0);
-    const counted = laneAgain({ ...given, countsEntries: true });
+    const countedWith = (large: readonly number[]) => laneAgain({ ...given, entriesByClass: [1, 2, 4, 8, 8, 8, 8, ...large] });
+    const latest = countedWith([9, 17]);
+    const isLatest = largeClasses.isInForce(header.executedHeight) ?? seen.lane.length === latest.length;
+    const counted = isLatest ? latest : countedWith([8, 8]);
     const whole = changes.joinedCalls || seen.lane.length === counted.length ? counted : laneAgain(given);
     const lane = changes.pricedWork || seen.lane.length === PRICED_LANE_MAX ? whole.slice(0, PRICED_LANE_MAX) : whole;
     const differs = lane.length !== seen.lane.length || lane.some((id, index) => id !== seen.lane[index]);

@@ -50,6 +50,10 @@ export class ModelMembers {
     return own?.isAdmitted !== true && !isInvited;
   }
 
+  writesFor(account: string): AccountId | undefined {
+    return this.#sponsorOf("writers", account);
+  }
+
   get #consortium(): ModelModule | undefined {
     return this.#active().find(({ planned }) => isConsortiumEntry(planned));
   }

@@ -81,7 +81,7 @@ function workloadMistakes({ workload: { clients, perSecond, burst, squatter, mix
   return isIdle || total > 0 ? [] : [{ path: "workload.mix", message: "must give at least one kind a share above 0, or set clients to 0" }];
 }
 
-function sealingMistakes({ sealing, application, weights }: Scenario): Mistake[] {
+function sealingMistakes({ sealing, application, weights, workload, phases }: Scenario): Mistake[] {
   if (sealing === undefined) return [];
   const mistakes: Mistake[] = [];
   if (application !== "ledger") mistakes.push({ path: "sealing", message: "asks for the ledger: must be left out" });
@@ -89,6 +89,12 @@ function sealingMistakes({ sealing, application, weights }: Scenario): Mistake[]
     mistakes.push({ path: "sealing", message: "asks for equal weights: must be left out" });
   if (sealing.perSecond > 0 && Object.values(sealing.mix).every((share) => share === 0)) {
     mistakes.push({ path: "sealing.mix", message: "must give at least one kind a share above 0, or set perSecond to 0" });
+  }
+  if (sealing.largeBursts !== undefined && (sealing.perSecond === 0 || workload.clients === 0)) {
+    mistakes.push({ path: "sealing.largeBursts", message: "needs workload.clients and sealing.perSecond above 0" });
+  }
+  if (sealing.largeBursts?.some(({ atMs }) => atMs >= phases.faultsMs) === true) {
+    mistakes.push({ path: "sealing.largeBursts", message: "must lie within the fault phase" });
   }
   return mistakes;
 }

@@ -92,9 +92,10 @@ export function faultText(fault: Fault): string {
   return `${actionText(namedActionOf(fault))}@${triggerText(when)}${length}${repeats}`;
 }
 
-function sealingText({ mix, ...rest }: SealingPlan): string {
+function sealingText({ mix, largeBursts = [], ...rest }: SealingPlan): string {
   const shares = Object.entries(mix).filter(([, share]) => share > 0);
-  return [...Object.entries(rest), ...shares].map(([key, value]) => `${key}:${value}`).join(",");
+  const bursts = largeBursts.map(({ atMs, count }) => ["largeBurst", `${count}@${atMs}ms`]);
+  return [...Object.entries(rest), ...shares, ...bursts].map(([key, value]) => `${key}:${value}`).join(",");
 }
 
 function membersText({ seats, fromHeight = 0, parameters, changes, silent }: MembersPlan): string {

@@ -213,6 +213,8 @@ export interface SealingPlan {
   readonly perSecond: number;
   /** Relative shares of each kind of sealed transaction. */
   readonly mix: Readonly<Record<SealedKind, number>>;
+  /** CW8: at each of these times, the clients together send `count` ciphertexts of size classes 7 and 8. */
+  readonly largeBursts?: readonly { readonly atMs: number; readonly count: number }[];
 }
 
 export interface BuilderPlan {

@@ -185,6 +185,8 @@ const workloadSchema = strict({
 
 const sealedMixShape = Object.fromEntries(SEALED_KINDS.map((kind) => [kind, share])) as Record<SealedKind, typeof share>;
 
+const largeBurstSchema = renamed({ at: time, count: integer(1, 256) }, { at: "atMs" }).transform(({ at, count }) => ({ atMs: at, count }));
+
 const sealingSchema = strict({
   keygenWindowMs: wholeDuration(1, 600_000).default(DEFAULT_SEALING.keygenWindowMs),
   fewSealed: integer(0, 2_048).default(DEFAULT_SEALING.fewSealed),
@@ -195,6 +197,9 @@ const sealingSchema = strict({
   mix: strict(sealedMixShape)
     .transform((mix) => ({ ...NO_SEALED_MIX, ...definedOf(mix) }))
     .default({ ...DEFAULT_SEALING.mix }),
+  largeBursts: listOf(largeBurstSchema, { what: "bursts", min: 1, max: 64 })
+    .exactOptional()
+    .describe("At each time, the clients together send so many ciphertexts of the two largest size classes."),
 });
 
 const marketsSchema = strict({

@@ -92,7 +92,11 @@ export interface ModelContext {
   /** RW4. Call it during a block only. */
   deposits(): ModelDeposits;
   /** RV2, GW4. Call it during a block only. */
-  kernel(): { changes(): Changes; takeWork(work: number): boolean };
+  kernel(): {
+    changes(): Changes;
+    takeWork(work: number): boolean;
+    readonly members: { writesFor(account: string): string | undefined };
+  };
   /** Runs `act`, and undoes what it did unless it returns true. */
   attempt(act: () => boolean): void;
   /** Registers what to do if the current linked chain or group is rolled back. */

@@ -4,6 +4,7 @@
 
 import { hashTransaction, sha256 } from "../../crypto/hashes.ts";
 import { concatBytes, toHex } from "../../types/bytes.ts";
+import { gasSlot } from "../../types/fees/work.ts";
 import { type ChainId, Height, type TransactionHash } from "../../types/ids.ts";
 import { buildEnvelope, ENVELOPE_AT, type EnvelopeFields, encodeContent, messageBytesOf } from "../../types/sealing/envelope.ts";
 import type { KeyId, SealingBackend, SealingKey } from "../../types/sealing/sealing.ts";
@@ -52,6 +53,16 @@ export function sendSealed(sealed: SealedWorkload, kind: SealedKind, sender: Sen
   if (kind === "valid") return sendBundle(sealed, key, sender);
   const recipes = kind === "failing" ? FAILING : kind === "refused" ? REFUSED : COPIED;
   stream.pick(recipes)(sealed, key, sender);
+}
+
+/** Sends a transfer that is padded to size class 7 or 8. It has and uses the least gas limit that pools accept for the class (GW20). */
+export function sendLarge(sealed: SealedWorkload, sizeClass: 7 | 8, sender: Sender): void {
+  if (sealed.key === undefined) return;
+  const gasLimit = 2 * 2 ** sizeClass;
+  const content = [action(sealed, sender), gasSlot(gasLimit - 1)];
+  const message = new Uint8Array(messageBytesOf(sizeClass));
+  message.set(encodeContent({ operations: content }));
+  deliver(sealed, sender, { made: make(sealed, sealed.key, { actor: sender.sealer.main, content: message, gasLimit }), content });
 }
 
 interface Draft {

@@ -12,7 +12,7 @@ import { type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "
 import type { TraceEvent } from "../trace/events.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 import { sendHighFee, sendPromised } from "./fee_workload.ts";
-import { type Client, createCast, type Ed25519Keys, isConsortiumRun } from "./genesis.ts";
+import { type Client, createCast, type Ed25519Keys, isConsortiumRun, type Sealer } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_workload.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
 import {
@@ -23,7 +23,7 @@ import {
   type SimulatedNodes,
   type WorkloadHooks,
 } from "./module_workload.ts";
-import { type SealedWorkload, type SealingParts, sendSealed } from "./sealed_workload.ts";
+import { type SealedWorkload, type SealingParts, sendLarge, sendSealed } from "./sealed_workload.ts";
 import { compose, operation, type WorkloadBase } from "./sending.ts";
 import { createSimulatedClient, type Order, type SimulatedClient, type Submission } from "./simulated_client.ts";
 import { startSquatter } from "./squatter.ts";
@@ -82,6 +82,8 @@ const REGISTERS_AT_US = 1_000;
 const LATE = Height.of(10_000_000);
 /** A client waits while it has this many open transactions, a quarter of the nonce window. */
 const OPEN_MAX = 64;
+/** One of so many ciphertexts of a burst has size class 7, and the others have class 8. */
+const CLASS_7_EVERY = 16;
 
 export const createWorkload = (options: WorkloadOptions): Workload =>
   startWorkload(
@@ -251,8 +253,22 @@ function startSealedWorkload(
       sendSealed(sealed, kind, { client, sealer, atUs });
     });
   };
-  if (!isConsortiumRun(scenario)) schedule(stream.between(1, meanUs));
+  if (isConsortiumRun(scenario)) return sealed;
+  schedule(stream.between(1, meanUs));
+  for (const { atMs, count } of plan.largeBursts ?? []) {
+    const atUs = atMs * 1_000;
+    load.simulatedClient.later(atUs, () => sendLargeBurst(sealed, { count, atUs }));
+  }
   return sealed;
+}
+
+/** CW8: the clients take turns. */
+function sendLargeBurst(sealed: SealedWorkload, { count, atUs }: { readonly count: number; readonly atUs: number }): void {
+  const { sealers } = sealed.workload.cast;
+  for (let index = 0; index < count; index++) {
+    const client = index % sealers.length;
+    sendLarge(sealed, index % CLASS_7_EVERY === 0 ? 7 : 8, { client, sealer: sealers[client] as Sealer, atUs });
+  }
 }
 
 interface Beginning<Who> {

@@ -15,7 +15,6 @@ import type { CommandTable } from "../../command/sdk/commands.ts";
 import {
   addWriterSlots,
   admit,
-  changeOwner,
   fetchMembers,
   type MemberAccess,
   readCandidate,
@@ -52,7 +51,8 @@ import {
   writeMemberConfig,
   writeMemberKeys,
 } from "./founding.ts";
-import { nodeOf, readMember } from "./member.ts";
+import { founderAddressesIn, nodeOf, readMember } from "./member.ts";
+import { changeOwner } from "./owner.ts";
 
 const PASSPHRASE = { "--passphrase-file <file>": `a file with the passphrase of the keys (default: ${PASSPHRASE_ENV})` } as const;
 const CONFIG = { "--config <file>": required("the member's config.json, which names its keys and its node") } as const;
@@ -142,12 +142,14 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
     about: "list the members and candidates, with the votes on each",
     input: CONFIG,
     examples: ["consortium members --config acme/config.json"],
-    async run({ config, json }) {
-      const listed = await fetchMembers({ node: nodeOf(await readConfig(config, warn)) });
+    async run({ config: file, json }) {
+      const config = await readConfig(file, warn);
+      const listed = await fetchMembers({ node: nodeOf(config) });
       const members = listed.members.map(({ member, owner, address, isSeated: isValidator, isAdmitted, admitting, expelling }) => {
         return { member, owner, address, isValidator, isAdmitted, admitting, expelling };
       });
-      print({ epoch: listed.epoch, members }, describeMembers(membersRoute.response.write(listed)) ?? "", { json });
+      const text = describeMembers(membersRoute.response.write(listed), { addresses: await founderAddressesIn(config) });
+      print({ epoch: listed.epoch, members }, text ?? "", { json });
     },
   }),
   "consortium admit": command({
@@ -194,14 +196,12 @@ export const CONSORTIUM_COMMANDS: CommandTable = {
     async run(input) {
       const [member, { seedFile }] = [await readMember(input), input];
       const id = await idOf(member);
-      if (!existsSync(seedFile)) writeSeed(seedFile, generateSeed());
-      const owner = await readAccount(seedFile);
-      await changeOwner(member, owner);
+      const owner = await changeOwner(member, { id, seedFile });
       const lines = [
         `The key in ${seedFile} now controls this member. Name it with --owner.`,
         "The member's writers and open votes have ended. Add each writer that you still need with `consortium add-writer`.",
       ];
-      print({ member: id, owner: owner.id, seedFile }, lines.join("\n"), input);
+      print({ member: id, owner, seedFile }, lines.join("\n"), input);
     },
   }),
   "consortium add-writer": command({

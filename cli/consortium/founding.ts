@@ -8,12 +8,14 @@ import { isDeepStrictEqual } from "node:util";
 import * as z from "zod";
 import { usageFailure } from "../../command/failure.ts";
 import { isLoopback } from "../../command/hosts.ts";
+import type { RevisionChoice } from "../../command/revision_option.ts";
 import { candidateOf } from "../../command/sdk/consortium.ts";
 import { warn } from "../../command/sdk/outcome.ts";
 import { signEd25519, verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { isConsortium } from "../../crypto/planned_consortium.ts";
+import { revisionOf } from "../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { whyNoAddress } from "../../modules/members/commands/hints.ts";
 import { HISTORY_GB_DEFAULT } from "../../node/config/config.ts";
@@ -37,6 +39,7 @@ import { loadBlsBackend } from "../../node/machine/bls_backend.ts";
 import { agreedCodeIn, codeOf } from "../../node/modules/application_code.ts";
 import { loadApplication } from "../../node/modules/application_file.ts";
 import { createGenesis, publicPartOf } from "../../node/operator/new_genesis.ts";
+import { describeOlderRevision, genesisModulesOf } from "../../node/operator/revision_text.ts";
 import { peerIdOfSeed } from "../../p2p/transport/peer_id.ts";
 import { writeFiles } from "../../testnet/export/deployment.ts";
 import { jsonText } from "../../testnet/export/parts.ts";
@@ -45,6 +48,7 @@ import type { Genesis } from "../../types/genesis.ts";
 import { CONSORTIUM_MEMBERS, consortium, withoutMoney } from "../../types/modules/consortium.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { TAGS } from "../../types/votes/signing.ts";
 import { foundingModulesOf } from "../founding_modules.ts";
@@ -70,6 +74,8 @@ const PEER_PORT_DEFAULT = 4001;
 const LOCAL_MEMBERS = 4;
 /** E15: a set of one or two can never grow. */
 const FOUNDERS_MIN = 3;
+/** That of the first release with consortia. */
+const FIRST_REVISION = 5;
 
 const CHANGED =
   "not joined: the file has other rules than `sealstone consortium found` writes. It was edited, or written by another release; have it made again";
@@ -163,7 +169,10 @@ export async function verifyCharter({ genesis }: Charter, applicationFile: strin
   const bytes = entries.find(({ id }) => id === api.id)?.parameters;
   const parameters = bytes?.length === api.parameters.bytes ? api.parameters.decode(bytes, 0) : undefined;
   if (parameters === undefined) throw usageFailure(CHANGED);
+  const revision = revisionOf(genesis);
+  if (revision < FIRST_REVISION || revision > LATEST_REVISION) throw usageFailure(CHANGED);
   const expected = await genesisOf({
+    revision,
     name: genesis.name,
     sealed: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
     founders: genesisToJson(genesis).validators,
@@ -172,10 +181,12 @@ export async function verifyCharter({ genesis }: Charter, applicationFile: strin
     timeMs: genesis.timeMs,
   });
   if (!isDeepStrictEqual(genesisToJson(expected), genesisToJson(genesis))) throw usageFailure(CHANGED);
+  const older = describeOlderRevision(revision, genesisModulesOf(genesis, [{ api: consortium }]));
+  if (older !== undefined) warn(`The consortium ${older}`);
   return parameters;
 }
 
-interface Terms {
+interface Terms extends RevisionChoice {
   readonly name: string;
   readonly sealed: boolean;
   readonly founders: readonly ValidatorJson[];
@@ -185,7 +196,7 @@ interface Terms {
   readonly timeMs: number;
 }
 
-async function genesisOf({ name, sealed, founders, applicationFile, planned, timeMs }: Terms): Promise<Genesis> {
+async function genesisOf({ name, sealed, founders, applicationFile, planned, timeMs, revision }: Terms): Promise<Genesis> {
   const application = await loadApplication(applicationFile);
   const sealingSuite = sealed ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none;
   const { modules: _, ...plain } = genesisTemplateSchema.parse({ timeMs, parameters: { sealingSuite } });
@@ -197,6 +208,7 @@ async function genesisOf({ name, sealed, founders, applicationFile, planned, tim
     validators: founders.map((keys) => ({ ...keys, weight: 1 })),
     modules: await foundingModulesOf(undefined, applicationFile, []),
     applicationFile,
+    revision,
   });
   return { ...genesis, private: true };
 }

@@ -29,6 +29,16 @@ export async function readMember({ config: file, passphraseFile, owner }: Member
   return { node: nodeOf(config), chainId: chainIdOf(genesis), account: await (owner === undefined ? ownAccount() : readAccount(owner)) };
 }
 
+/** The other founders' first addresses, by member. Only the configuration has them (OG9). */
+export async function founderAddressesIn({ genesis, peers }: NodeConfig): Promise<ReadonlyMap<string, string>> {
+  const { validators } = await readGenesis(genesis, warn);
+  const entries = validators.flatMap(({ ed25519PublicKey }, index) => {
+    const address = peers.find(({ validator }) => validator === index)?.addresses[0];
+    return address === undefined ? [] : [[ed25519PublicKey, address] as const];
+  });
+  return new Map(entries);
+}
+
 export function nodeOf(config: NodeConfig): string {
   const url = rpcUrlOf(config);
   if (url === undefined) throw usageFailure('the configuration lets the node choose its RPC port; set "rpc.port" to reach it');

@@ -25,7 +25,7 @@ interface Round {
 const RETRY_MS = 50;
 /** How long a proven read waits for its transaction alone. One that the account cannot pay for is refused until the deadline. */
 const TRANSACTION_FIRST_MS = 2_000;
-const NEEDS_ACCOUNT = "A barrier needs an `account`, unless the node is an active validator of a chain at revision 5.";
+const NEEDS_ACCOUNT = "A barrier needs an `account`, unless the node is an active validator of a chain at revision 5 or later.";
 
 /** A transfer of nothing, which fails as `amountZero`. Its payee is random, since a node could otherwise lead the client to sign the bytes
  *  of an earlier transaction, and show that one's receipt (CL20). */

@@ -68,23 +68,22 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     createCallJoiner((members: readonly Member[], { canPart }) => sendMembers(members, { canPart, isOpen }), JOINED_LIMITS[kind]);
   const joinersOf = (how: { readonly isOpen: boolean }) => ({
     payments: joinerOf("payments", how),
-    modules: joinerOf("modules", how),
+    modules: joinerOf(how.isOpen ? "openModules" : "sealedModules", how),
     orders: joinerOf("unbounded", how),
+    // CL68: beside a module's operation, which a group may have too, plain orders would lose the gas that they share.
+    mixed: joinerOf("unbounded", how),
   });
   const open = joinersOf({ isOpen: true });
   const encrypted = joinersOf({ isOpen: false });
-  const unreserved = joinerOf("unbounded", { isOpen: false });
   const database = joinerOf("database", { isOpen: true });
 
-  function joinerFor({ encoded: { slots, parts }, options: { sealed, join }, size }: Call): Join {
+  function joinerFor({ encoded: { slots, parts }, options: { join }, size }: Call, { isOpen }: { readonly isOpen: boolean }): Join {
     const hasGroup = (join || undefined)?.group !== undefined;
-    if (!(sealed ?? single.chainCanSeal()) && !hasGroup && parts.every(({ api }) => api?.database !== undefined)) return database;
-    const joiners = sealed === false ? open : encrypted;
+    if (isOpen && !hasGroup && parts.every(({ api }) => api?.database !== undefined)) return database;
+    const joiners = isOpen ? open : encrypted;
     if (!hasGroup && !hasModules(slots)) return isPaying(slots) ? joiners.payments : joiners.orders;
     // CL25: an order, which a group may have too, waits only in the queue that knows its age. Large calls gain nothing by waiting here.
-    if (!hasGroup && !hasOrder(slots) && 2 * size <= JOINED_LIMITS.modules.sizeMax) return joiners.modules;
-    // CL68: beside modules' operations, which a group may have too, an encrypted order would lose its reserved work.
-    return sealed === false ? open.orders : unreserved;
+    return hasGroup || hasOrder(slots) || 2 * size > JOINED_LIMITS.payments.sizeMax ? joiners.mixed : joiners.modules;
   }
 
   return async (encoded, options) => {
@@ -93,8 +92,9 @@ export function createJoinedCalls(joining: Joining): (encoded: EncodedOperations
     const othersReady = callOf(options)?.ready();
     if (!mayJoin(call, encoded, options)) return single.send(encoded, options);
     if (othersReady !== undefined) await othersReady;
-    const sized = { encoded, options, size: joinedSizeOf(call) };
-    return takePart(joining, joinerFor(sized), sized);
+    const how = { isOpen: !(options.sealed ?? single.chainCanSeal()) };
+    const sized = { encoded, options, size: joinedSizeOf(call, how) };
+    return takePart(joining, joinerFor(sized, how), sized);
   };
 }
 

@@ -45,6 +45,17 @@ export interface Candidate {
   readonly bytes: Uint8Array;
 }
 
+/** A node has refused the transaction, or it has failed in a block. */
+export class NotDone extends CommandFailure {
+  /** The code of the refusal, or the name of the result. */
+  readonly reason: string;
+
+  constructor({ reason, text }: { readonly reason: string; readonly text: string }) {
+    super("usage", printable(`not done: ${text}`));
+    this.reason = reason;
+  }
+}
+
 const FOLLOWING = { deadlineMs: 30_000, pauseMsMin: 20, pauseMsMax: 500 };
 /** A candidate cannot ask the closed network for its height. */
 const NEVER = Height.of(Number.MAX_SAFE_INTEGER);
@@ -77,22 +88,18 @@ export async function admit(member: MemberAccess, { id, bytes }: Candidate): Pro
   const isUsed = await hasSent(id, member);
   if (!(await fetchMembers(member)).members.some((each) => each.member === id)) {
     if (isUsed) throw usageFailure("this request has been used; the organisation applies again with new keys, by `consortium keygen`");
-    await sendOperations(member, slotsOf(consortium.operations.invite, { account: id }));
+    await invite(member, id);
     await submit(member, bytes);
   }
   await sendRequest(member, { type: "approve", member: id, isExpulsion: false });
 }
 
-/** E13: offers the member to the account, which accepts with the one request that its invitation allows (OG3). */
-export async function changeOwner(member: MemberAccess, owner: Account): Promise<void> {
-  if (await hasSent(owner.id, member)) throw usageFailure("this key has been used; name a new file");
-  const operation = { type: "owner", owner: owner.id } as const;
-  await sendRequest(member, operation);
-  await sendOperations(member, slotsOf(consortium.operations.invite, { account: owner.id }));
-  await sendRequest({ ...member, account: owner }, operation);
-}
+/** OG3: lets the account send one request about members. */
+export const invite = (member: MemberAccess, account: AccountId): Promise<void> =>
+  sendOperations(member, slotsOf(consortium.operations.invite, { account }));
 
-async function hasSent(account: AccountId, member: MemberAccess): Promise<boolean> {
+/** Whether the account has used a nonce, so that an invitation gives it no request. */
+export async function hasSent(account: AccountId, member: MemberAccess): Promise<boolean> {
   const { nonces } = answered(await rpcOf(member).account({ account, asset: NO_MONEY.parameters.feeAsset }), member);
   return nonces !== undefined && (nonces.base > 0 || nonces.used.length > 0);
 }
@@ -113,8 +120,8 @@ export const votersIn = ({ members }: Awaited<ReturnType<typeof fetchMembers>>):
     isVoter({ ...each, isAdmitted: each.isAdmitted === true }, { isConsortium: true }) ? (each.member as AccountId) : [],
   );
 
-export async function sendRequest(member: MemberAccess, operation: MemberOperation): Promise<void> {
-  await submit(member, signRequest(member.account, { ...(await envelopeOf(member)), operation }));
+export async function sendRequest(member: MemberAccess, operation: MemberOperation, how: { readonly nonce?: number } = {}): Promise<void> {
+  await submit(member, signRequest(member.account, { ...(await envelopeOf(member)), ...how, operation }));
 }
 
 /** `id` is the member's, which differs from its account once it has a new owner. */
@@ -146,13 +153,18 @@ async function envelopeOf(member: MemberAccess) {
 async function submit(member: MemberAccess, bytes: Uint8Array): Promise<void> {
   const rpc = rpcOf(member);
   const { result } = await followOffers({ transaction: { hash: hashTransaction(bytes), bytes }, viaOf: () => rpc }, FOLLOWING);
-  if (result.type === "dropped") throw usageFailure(printable(`not done: ${result.refusal.code}: ${result.refusal.advice}`));
-  if (result.type === "failed") throw usageFailure(printable(`not done: ${describeFailure(result.failure, member.node)}`));
+  if (result.type === "dropped")
+    throw new NotDone({ reason: result.refusal.code, text: `${result.refusal.code}: ${result.refusal.advice}` });
+  if (result.type === "failed") {
+    const { failure } = result;
+    throw new NotDone({ reason: failure.type === "refused" ? failure.code : failure.type, text: describeFailure(failure, member.node) });
+  }
   if (result.type !== "executed")
     throw new CommandFailure("liveness", "not done yet, but it may still happen; see `sealstone why`, and run this command again");
   const { code, codeName, operationCodes, operationCodeNames } = result.status;
   if (code === 0) return;
   const at = operationCodes.findIndex((each) => each !== 0);
   const own = Object.values(consortium.errors).find((error) => error.code === operationCodes[at]);
-  throw usageFailure(printable(`not done: ${own === undefined ? (operationCodeNames[at] ?? codeName) : `${own.name}: ${own.advice}`}`));
+  const reason = own?.name ?? operationCodeNames[at] ?? codeName;
+  throw new NotDone({ reason, text: own === undefined ? reason : `${reason}: ${own.advice}` });
 }

@@ -56,6 +56,7 @@ interface Vacancy {
 }
 
 class BoundedPool implements OpenPool {
+  readonly requests = new Set<ParsedTransaction>();
   readonly #limits: OpenPoolLimits;
   readonly #fees: PoolFees;
   readonly #byHash = new Map<TransactionHash, PoolEntry>();
@@ -295,6 +296,7 @@ class BoundedPool implements OpenPool {
     else this.#newest.next = entry;
     this.#newest = entry;
     this.#byHash.set(transaction.hash, entry);
+    if (transaction.changesCandidates) this.requests.add(transaction);
     this.#bytes += transaction.bytes.length;
     if (!hasExpiry(transaction)) return;
     const sameExpiry = this.#byExpiry.get(transaction.expiryHeight);
@@ -329,6 +331,7 @@ class BoundedPool implements OpenPool {
     entry.next = undefined;
     entry.newer = undefined;
     this.#byHash.delete(transaction.hash);
+    if (transaction.changesCandidates) this.requests.delete(transaction);
     if (transaction.sender !== "") this.#forgetSender(entry);
     this.#bytes -= transaction.bytes.length;
     if (!hasExpiry(transaction)) return;

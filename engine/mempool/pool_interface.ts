@@ -90,6 +90,8 @@ export interface OpenPool extends Pool {
   countOf(sender: string): number;
   /** How many transactions it has ever taken. */
   readonly addedCount: number;
+  /** The requests about members that wait here, in order of arrival (M14). */
+  readonly requests: ReadonlySet<ParsedTransaction>;
   /** The head of the list in order of arrival. */
   readonly oldest: Readonly<PoolEntry> | undefined;
   /** Oldest first, within both bounds. Nothing is removed (M4). */

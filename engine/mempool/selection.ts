@@ -9,6 +9,7 @@
 import type { ParsedTransaction } from "../../types/application.ts";
 import type { BatchPool } from "./batch_pool.ts";
 import type { Row, Waiting } from "./batch_rows.ts";
+import type { ChosenRequests } from "./member_requests.ts";
 import { type OpenPool, SELECT_MISFITS_MAX, type SelectRequest } from "./open_pool.ts";
 
 /** A transaction of the open pool, or of a batch. */
@@ -26,6 +27,8 @@ export interface Selection extends Omit<SelectRequest, "isExcluded"> {
   readonly gasFractionOf?: ((pooled: Pooled) => number) | undefined;
   /** The priority transactions, which come first. They fit the block, and are neither carried nor expired (FE6). */
   readonly urgent?: readonly ParsedTransaction[];
+  /** The block's requests about members (M14). If this is left out, they are selected like any other transaction. */
+  readonly requests?: ChosenRequests;
 }
 
 /** How much of its share an author has used. `gas` is a fraction of the block's. */
@@ -37,7 +40,7 @@ interface Used extends Waiting {
 
 /** Returns the block's transactions, and leaves them in the pools. */
 export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonly batches: BatchPool }, selection: Selection): Pooled[] {
-  const { bytesMax, countMax, height, isCarried, isDeferred, isWorthy, urgent = [] } = selection;
+  const { bytesMax, countMax, height, isCarried, isDeferred, isWorthy, urgent = [], requests } = selection;
   const { rows } = batches;
   const parts = batches.waitingByPeer.length + (pool.count > 0 || batches.isOwnWaiting ? 1 : 0);
   const first = new Set<Pooled>(urgent);
@@ -46,15 +49,20 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
   let bytes = selected.reduce<number>((sum, each) => sum + (each as ParsedTransaction).bytes.length, 0);
   let misfits = 0;
   const gasFractionOf = parts > 1 ? selection.gasFractionOf : undefined;
-  const gasShare = selected.reduce<number>((left, each) => left - (gasFractionOf?.(each) ?? 0), 1) / parts;
   // At odd heights an author's first transaction may exceed the share, or a large one would starve. At even heights it may not, or a flood
   // of large ones would starve all others.
   const mayFirstExceed = height % 2 === 1;
   const isFull = (): boolean => selected.length >= countMax || misfits === SELECT_MISFITS_MAX;
+  for (const request of requests?.ahead ?? []) {
+    consider(request, undefined);
+    first.add(request);
+  }
+  const gasShare = selected.reduce<number>((left, each) => left - (gasFractionOf?.(each) ?? 0), 1) / parts;
 
-  /** `used` is how much of its share the transaction's author has used; undefined in the second pass. */
+  /** `used` is how much of its share the transaction's author has used; undefined outside the first pass. */
   function consider(pooled: Pooled, used: Used | undefined): void {
     if (isFull() || (typeof pooled !== "number" && first.has(pooled)) || isDeferred?.(pooled) === true) return;
+    if (typeof pooled !== "number" && pooled.changesCandidates && requests?.all.has(pooled) === false) return;
     if (used !== undefined && (used.count * parts >= countMax || used.bytes * parts >= bytesMax)) return void passedOver.push(pooled);
     const isRow = typeof pooled === "number";
     const sender = isRow ? rows.senderOf(pooled) : pooled.sender;

@@ -1,6 +1,7 @@
 /** MK18: how a module with a legacy placement calls back into a declared module, which may then use its tables, bank and events. */
 
 import { AssertionError } from "../../types/assert.ts";
+import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { LegacyWork } from "../work/interface.ts";
 import type { BlockInfo } from "./context.ts";
@@ -32,6 +33,8 @@ export interface DeclaredModules {
   readonly block: BlockInfo;
   /** GW4, GW9: ask once, and keep it. */
   workOf(api: ModuleApi): LegacyWork;
+  /** OG4: in a consortium, the member for which an account is a writer. */
+  readonly environment: { readonly membership: { writesFor(account: AccountId): AccountId | undefined } };
   /** MK30: a program or another chain is running the operation. */
   readonly isInCall: boolean;
 }

@@ -71,6 +71,11 @@ export class Membership {
     };
   }
 
+  /** OG4: the member for which this account is a writer. */
+  writesFor(account: AccountId): AccountId | undefined {
+    return this.#sponsorOf(this.#writers, idWords(account), 0);
+  }
+
   /** OG2: whether the sender of the transaction in the reader may not send it. */
   refusesLoaded(reader: Pick<TransactionReader, "words" | "kind" | "nonce">): boolean {
     if (this.#writers === undefined) return false;

@@ -2,12 +2,12 @@
  *  are in types/members/. It has no table in the root: the meta record holds the hash of the member table. */
 
 import { TRANSACTION_KINDS } from "../../types/application.ts";
+import { REQUEST_GAS } from "../../types/members/member_request.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
 import { t } from "../../types/schema/index.ts";
 import { MEMBER_CODES, REPORT_CODES } from "./codes.ts";
 
-/** GW1: each checks two BLS signatures. */
-export const REQUEST_GAS = 1_024;
+/** GW1: it checks two BLS signatures. */
 const REPORT_GAS = 1_024;
 
 export const members = defineModule({

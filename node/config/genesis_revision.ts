@@ -5,7 +5,7 @@ import type { RevisionChoice } from "../../command/revision_option.ts";
 import { revisionOf, withRevision } from "../../crypto/planned_revision.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
-import { revision as declaration } from "../../types/modules/revision.ts";
+import { revision as declaration, REVISION_MODULES } from "../../types/modules/revision.ts";
 import { isRevised } from "../../types/revisions.ts";
 
 export interface RevisionTerms extends RevisionChoice {
@@ -30,4 +30,10 @@ export function withChosenRevision(genesis: Genesis, { revision, fallback, inher
   if (isRevised(revisionOf(genesis)))
     throw usageFailure(`--revision ${wanted} contradicts the module ${name} in the genesis; remove one of them`);
   return withRevision(genesis, wanted);
+}
+
+/** A file that names a module without a version means its last entry, so the entry of the chosen revision goes last. */
+export function withRevisionLast<Entry extends { readonly api: ModuleApi }>(revision: number | undefined, modules: readonly Entry[]) {
+  const isChosen = ({ api }: Entry): boolean => api.version === revision && REVISION_MODULES.includes(api);
+  return [...modules.filter((entry) => !isChosen(entry)), ...modules.filter(isChosen)];
 }

@@ -126,8 +126,10 @@ function plannedModuleFrom(
     return [{ path: ["name"], message: `there is no module ${JSON.stringify(name)}${meantHint(name, all)}; ${known}` }];
   }
   const module = named.findLast(({ api }) => api.version === (version ?? api.version));
-  if (module === undefined)
-    return [{ path: ["version"], message: `this release has version ${named.map(({ api }) => api.version).join(", ")} of "${name}"` }];
+  if (module === undefined) {
+    const versions = named.map(({ api }) => api.version).sort((left, right) => left - right);
+    return [{ path: ["version"], message: `this release has version ${versions.join(", ")} of "${name}"` }];
+  }
   const { api, planForm } = module;
   // MK70: the module's commands are written for the last version of its declaration.
   const declared = modules.find((each) => each.api.earlier?.includes(api) === true) ?? module;

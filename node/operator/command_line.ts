@@ -24,6 +24,7 @@ import { LATEST_REVISION } from "../../types/revisions.ts";
 import { readConfig } from "../config/config.ts";
 import type { ValidatorJson } from "../config/genesis_file.ts";
 import { readGenesis, validatorSchema, writeGenesis } from "../config/genesis_file.ts";
+import { withRevisionLast } from "../config/genesis_revision.ts";
 import { genesisTemplateSchema, readTemplate } from "../config/genesis_template.ts";
 import { readJsonFile, type Warn } from "../config/json_file.ts";
 import { newKeys, writeKeyFile } from "../config/key_store.ts";
@@ -260,7 +261,7 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const { template: templateFile, "from-store": configFile, application: applicationFile } = values;
   if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
   const modules = await withApplication(builtIn, applicationFile);
-  const known = { modules, revision: chosen.revision };
+  const known = { modules: withRevisionLast(chosen.revision, modules), revision: chosen.revision };
   const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn, known);
   const validators: ValidatorJson[] = [];
   for (const file of words) validators.push(await readValidator(file, warn));

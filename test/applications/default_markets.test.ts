@@ -53,7 +53,7 @@ t.test("TN20: a testnet with an application has markets only if something needs 
     ["no application", {}, true],
     ["an application", { applicationFile: NAMES }, false],
     ["on a development chain", { applicationFile: NAMES, devName: "local" }, false],
-    ["with the latest revision named", { applicationFile: NAMES, revision: 5 }, false],
+    ["with revision 5 named", { applicationFile: NAMES, revision: 5 }, false],
     ["at revision 4", { applicationFile: NAMES, revision: 4 }, true],
     ["that needs the markets", { applicationFile: TRADER }, true],
     ["beside namespaces", withModule("namespaces"), false],

@@ -3,10 +3,12 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, existsSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, existsSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
+import { charterText, readCharter } from "../../cli/consortium/founding.ts";
+import { revisionOfEntry, withRevision } from "../../crypto/planned_revision.ts";
 import { MODULES } from "../../modules/index.ts";
 import { runMemberCommand } from "../../modules/members/commands/request.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
@@ -95,6 +97,21 @@ async function refusesDoctoredFiles(t) {
   t.notOk(existsSync(at("globex/config.json")));
 }
 
+/** Release 0.8.0 founded at revision 5. */
+async function takesEarlierRevision(t) {
+  const charter = await readCharter(at("consortium.json"));
+  const { plan } = charter.genesis;
+  const unrevised = { ...charter.genesis, plan: { ...plan, modules: plan.modules.filter((entry) => revisionOfEntry(entry) === 0) } };
+  cpSync(at("globex"), at("earlier"), { recursive: true });
+  for (const [revision, outcome] of [
+    [4, { code: 1, text: /other rules/ }],
+    [5, { code: 0, text: /has revision 5 of the rules.*claiming each new key/ }],
+  ]) {
+    writeFileSync(at("earlier.json"), charterText({ ...charter, genesis: withRevision(unrevised, revision) }));
+    t.match(await run("consortium", "join", at("earlier"), at("earlier.json"), "--application", at("notices.ts")), outcome);
+  }
+}
+
 t.test("OG6: each organisation makes its own keys, one command founds, and a writer writes", async (t) => {
   for (const [index, name] of NAMES.entries())
     await succeed("consortium", "keygen", at(name), "--address", `/ip4/127.0.0.1/tcp/${ports[index]}`);
@@ -110,6 +127,7 @@ t.test("OG6: each organisation makes its own keys, one command founds, and a wri
   const moved = [...found.with(2, at("moved.json")), "--parameters", '{"noticesMax":1}', "--out", at("two.json")];
   t.match(await run(...moved), { code: 1, text: /moved.json was edited/ });
   await refusesDoctoredFiles(t);
+  await takesEarlierRevision(t);
   for (const name of FOUNDERS)
     t.match(await joinAs(name, "--application", at("notices.ts")), new RegExp(`${chainId}[^]*"noticesMax":1000`));
   for (const name of FOUNDERS) start(name, "notices.ts");
@@ -180,7 +198,12 @@ t.test("OG2: a vote removes a member as writer, as validator and from the networ
   t.match(await post("late", "umbrella.seed", "hooli"), { code: 1, text: /notMember/ });
   await until("it has no seat", async () => (await ask("acme", "members")).seats.length === 4);
   await until("it is disconnected", async () => (await ask("acme", "status")).peers.length === 3);
-  t.match(await succeed("consortium", "members", ...configOf("acme")), /has 4 validators/);
+  const listed = await succeed("consortium", "members", ...configOf("acme"));
+  t.match(listed, /has 4 validators/);
+  const rowOf = (name) => new RegExp(`^${idOf(name).slice(0, 12)} .*`, "m").exec(listed)[0].split(/ {2,}/);
+  t.match(listed, /Votes to remove/);
+  t.equal(rowOf("umbrella")[1], "not a member");
+  t.same([rowOf("acme")[4], rowOf("globex")[4]], ["(this node)", `/ip4/127.0.0.1/tcp/${ports[1]}`]);
   const [writer] = /[0-9a-f]{64}/.exec(await succeed("consortium", "add-writer", at("app.seed"), ...configOf("acme")));
   await succeed("consortium", "remove-writer", writer, ...configOf("acme"));
   t.equal((await post("late", "app.seed")).code, 1);
@@ -193,13 +216,15 @@ t.test("OG9: a member replaces its machine, and the old one is disconnected", as
   start("spare", "notices_2.ts");
   await until("it has caught up", async () => (await ask("spare", "members")).epoch === (await ask("acme", "members")).epoch);
   t.match(await said(() => runMemberCommand(["rotate", ...configOf("spare"), "--owner", at("globex/keys.json")])), { code: 0 });
-  await until("it is a validator", async () => typeof (await ask("spare", "members")).own?.seat === "number");
+  t.type((await ask("spare", "members")).own.seat, "number", "it has taken over when the command returns");
   await until("it is disconnected", async () => (await ask("acme", "status")).peers.length === 3);
 });
 
 t.test("OG3: a new key takes a member over, and the old one controls nothing", async (t) => {
   await t.rejects(runMemberCommand(["owner", at("app.seed"), ...configOf("initech")]), /change-owner/);
   t.match(await run("consortium", "change-owner", at("app.seed"), ...configOf("initech")), { code: 1, text: /has been used/ });
+  const [heir] = /[0-9a-f]{64}/.exec(await succeed("account", "create", "--out", at("owner.seed")));
+  await succeed("module", "consortium", "invite", "--account", heir, "--seed-file", at("acme/keys.json"), "--node", urlOf("acme"));
   await succeed("consortium", "change-owner", at("owner.seed"), ...configOf("initech"));
   t.match(await run("consortium", "leave", ...configOf("initech")), { code: 1, text: /owns no member/ });
   await succeed("consortium", "leave", ...configOf("initech"), "--owner", at("owner.seed"));

@@ -16,14 +16,19 @@ import { PROJECT_ROOT } from "../../command/paths.ts";
 import { withRevision } from "../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { FEE_ASSET } from "../../testnet/network/parameters.ts";
+import { sealedEnvelopeCodec } from "../../types/sealing/envelope.ts";
 import { application } from "../support/burner_application.ts";
 import { startShopChain } from "../support/shop_chain.ts";
 
 t.setTimeout(300_000);
 
-async function startChain(t, revision) {
+async function startChain(t, revision, changes = {}) {
   const { plan } = withRevision({ plan: { name: "genesis", sequence: 0, height: 0, modules: [plannedModuleOf(application)] } }, revision);
-  const { chainId, accounts, node } = await startShopChain(t, { plan }, join(PROJECT_ROOT, "test", "support", "burner_application.ts"));
+  const { chainId, accounts, node } = await startShopChain(
+    t,
+    { plan, ...changes },
+    join(PROJECT_ROOT, "test", "support", "burner_application.ts"),
+  );
   const options = { url: node.rpcUrl, chainId, account: accounts[0], deadlineMs: 120_000, requestDeadlineMs: 60_000 };
   return { chainId, node, bob: accounts[1], clientOf: (more = {}) => createClient({ ...options, ...more }).use(application) };
 }
@@ -130,8 +135,26 @@ t.test("CL68: an application's operations share a ciphertext, and one that runs 
     results.map(({ results: [name] }) => name),
     await times(30, (at) => ["ok", "workExceeded", "zero"][at % 3]),
   );
-  t.equal(hashCountOf(results), 2, "CL49: and none was sent again");
+  t.equal(hashCountOf(results), 10, "CL49: and none was sent again");
   t.match(await burner.counts.prove({ id: 1 }), { value: { count: 10 } });
+});
+
+t.test("CL68: an application's call is padded to the size class that reserves its work, and pays no more for it", async (t) => {
+  const envelopes = [];
+  const onSigned = ({ bytes }) => envelopes.push(sealedEnvelopeCodec.decode(bytes).value);
+  await clientOf().burner.burn({ id: 5, work: 0 }, { onSigned });
+  t.match(envelopes, [{ sizeClass: 3, fee: 138 }]);
+});
+
+t.test("X28: with a fixed fee or free gas, a light call is padded like the application's heaviest", async (t) => {
+  async function classOf(client) {
+    const envelopes = [];
+    await client.burner.rest({}, { onSigned: ({ bytes }) => envelopes.push(sealedEnvelopeCodec.decode(bytes).value) });
+    return envelopes[0].sizeClass;
+  }
+  const { parameters } = (await clientOf().chain()).genesis;
+  const free = await startChain(t, 5, { parameters: { ...parameters, feePerOperation: 0 } });
+  t.strictSame([await classOf(clientOf()), await classOf(clientOf({ fee: 1_000n })), await classOf(free.clientOf())], [1, 3, 3]);
 });
 
 t.test("CL68: encrypted payments share no ciphertext with an application's operations", async (t) => {

@@ -162,7 +162,7 @@ t.test("CL67: open calls on a database share large transactions, and no encrypte
   const lend = (options) => (_, book) => library.lend({ reader: options === OPEN ? "open" : "sealed", book }, options);
   const [open, sealed] = await Promise.all([OPEN, {}].map((options) => Promise.all(Array.from({ length: 150 }, lend(options)))));
   const sizesOf = (results) => [...Map.groupBy(results, ({ ok, hash }) => ok && hash).values()].map(({ length }) => length);
-  t.same([sizesOf(open), sizesOf(sealed)], [[120, 30], new Array(10).fill(15)]);
+  t.same([sizesOf(open), sizesOf(sealed)], [[120, 30], new Array(50).fill(3)]);
   t.same([...new Set(sealed.map(({ status }) => status.lane))], ["sealed"]);
 });
 

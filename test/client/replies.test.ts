@@ -63,13 +63,18 @@ t.test("RE5: each joined call gets its own reply, from one request", async (t) =
     return fetch(url, init);
   };
   const { notes } = connect({ fetch: counting });
-  const texts = ["a", "", "b", "c", "", "d"];
-  const results = await Promise.all([notes.touch({}), ...texts.map((text) => notes.add(noteOf(text)))]);
-  t.same([new Set(results.map(({ hash }) => hash)).size, requests], [1, 1]);
-  t.strictSame(
-    results.map(({ reply }) => textOf(reply)),
-    [undefined, ...texts.map((text) => text || undefined)],
-  );
+  for (const { sealed, texts } of [
+    { sealed: false, texts: ["a", "", "b", "c", "", "d"] },
+    { sealed: true, texts: ["a", "b"] },
+  ]) {
+    requests = 0;
+    const results = await Promise.all([notes.touch({}, { sealed }), ...texts.map((text) => notes.add(noteOf(text), { sealed }))]);
+    t.same([new Set(results.map(({ hash }) => hash)).size, requests], [1, 1]);
+    t.strictSame(
+      results.map(({ reply }) => textOf(reply)),
+      [undefined, ...texts.map((text) => text || undefined)],
+    );
+  }
 });
 
 t.test("RE5: send, resume and a later proof have the replies too", async (t) => {

@@ -10,7 +10,6 @@ import t, { type Test } from "tap";
 import { findRuntime, OWN_RUNTIME, PROJECT_ROOT } from "../../command/runtimes.ts";
 import { PREVIOUS_RELEASE } from "../../scripts/previous_release.ts";
 import { chooseFreePorts } from "../../testnet/network/ports.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
 import { addToJson, until } from "../support/local_nodes.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { moveToFreePorts } from "./released_network.ts";
@@ -127,7 +126,7 @@ async function takePlan({ own, rpcs }): Promise<void> {
   const { height } = JSON.parse(readFileSync(plan, "utf8"));
   for (let next = (await statusAt(rpcs[0])).executedHeight; next < height; next += 20)
     await until(`block ${next} is executed`, async () => (await statusAt(rpcs[0])).executedHeight >= next);
-  for (const rpc of rpcs) await until("the plan has taken effect", async () => (await statusAt(rpc)).revision === LATEST_REVISION);
+  for (const rpc of rpcs) await until("the plan has taken effect", async () => (await statusAt(rpc)).revision === 5);
 }
 
 t.test("a replicated store of the previous release is upgraded under load, and keeps every write", { skip }, async (t) => {

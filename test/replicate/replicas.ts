@@ -24,8 +24,8 @@ const textOf = (data) => new TextDecoder().decode(data);
 export const isSubmission = (url, init) => init?.method === "POST" && url.includes("/v1/transactions");
 
 /** Runs the block of the manual that has `text`, with these variables, and returns the value of `expression` after it. */
-export async function runBlock(text, expression, variables, page = "docs/build/replicate.md") {
-  const block = blocksOf(page).find((each) => each.language === "js" && each.text.includes(text));
+export async function runBlock(text, expression, variables) {
+  const block = blocksOf("docs/reference/replicate.md").find((each) => each.language === "js" && each.text.includes(text));
   const source = `export default async ({ ${Object.keys(variables)} }) => {\n${block.text}\nreturn ${expression};\n};`;
   return (await import(`data:text/javascript,${encodeURIComponent(source)}`)).default(variables);
 }

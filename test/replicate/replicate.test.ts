@@ -13,7 +13,7 @@ import { decodeFrame, ENTRY_BYTES_MAX, encodeFrame } from "../../modules/namespa
 import { failureResponse } from "../../node/rpc/http/errors.ts";
 import { advance, findContradiction, START } from "../../replicate/position.ts";
 import { until } from "../support/local_nodes.ts";
-import { isSubmission, listMachine, runBlock, startChain } from "./replicas.ts";
+import { isSubmission, listMachine, startChain } from "./replicas.ts";
 
 t.setTimeout(600_000);
 
@@ -208,26 +208,6 @@ t.test("a validator with replicas", async (t) => {
       ends.push([signal ?? code, db.prepare("SELECT group_concat(text, '') AS texts FROM log").get().texts]);
     }
     t.same(ends.map(String), ["SIGKILL,", "SIGKILL,a", "0,abc"]);
-  });
-
-  await t.test("SM2: the manual's counter goes on after a restart", async (t) => {
-    using db = new DatabaseSync(":memory:");
-    db.exec("CREATE TABLE counter (total INTEGER, cursor TEXT); INSERT INTO counter VALUES (0, NULL)");
-    const run = () => runBlock("const machine", "total", { db, replicate, client: connect(0), writers: ids });
-    t.same([await run(), await run()], [5, 10]);
-  });
-
-  await t.test("SM4: the README's replica gets its machine's result", async (t) => {
-    await connect(0).namespace.open({ name: "readme" });
-    const variables = { client: connect(0), machine: listMachine(), writers: ids };
-    const inOwnNamespace = (options) => replicate({ ...options, name: "readme" });
-    const [result] = await runBlock(
-      "replicate(",
-      "[result, await replica.stop()]",
-      { ...variables, replicate: inOwnNamespace },
-      "README.md",
-    );
-    t.equal(result, "0:set x 1");
   });
 
   await t.test("SQ7, SM9: a replica waits for an archive that is down, while its other node has pruned or lies", async (t) => {

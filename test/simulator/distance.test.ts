@@ -90,16 +90,21 @@ t.test("LT8: withheld proposals cost a distant leader none of the two blocks tha
 });
 
 t.test("LT7: transactions that only one validator was given cost no view a second round trip", async (t) => {
-  const rules = [{ kinds: ["transactions"], peers: [0, 2], as: "follower" }, { kinds: ["list", "vote"] }];
-  const entries = eventsOf(attacked("allApart", rules, { hasSealing: true, faultsMs: 14_000 }), "enteredView").filter(
-    ({ validator, atUs }) => validator === 1 && atUs > 6_000_000 && atUs < 14_000_000,
-  );
-  const viewsMs = entries.slice(1).map(({ atUs }, before) => (atUs - entries[before].atUs) / 1_000);
-  t.ok(viewsMs.length > 20);
-  t.same(
-    viewsMs.filter((ms) => ms > 350),
-    [],
-  );
+  for (const peers of [
+    [0, 2],
+    [1, 2],
+  ]) {
+    const rules = [{ kinds: ["transactions"], peers, as: "follower" }, { kinds: ["list", "vote"] }];
+    const entries = eventsOf(attacked("allApart", rules, { hasSealing: true, faultsMs: 14_000 }), "enteredView").filter(
+      ({ validator, atUs }) => validator === 1 && atUs > 6_000_000 && atUs < 14_000_000,
+    );
+    const viewsMs = entries.slice(1).map(({ atUs }, before) => (atUs - entries[before].atUs) / 1_000);
+    t.ok(viewsMs.length > 20);
+    t.same(
+      viewsMs.filter((ms) => ms > 350),
+      [],
+    );
+  }
 });
 
 t.test("SIM11: a connection carries nothing for eight round trips, also after a reset", async (t) => {

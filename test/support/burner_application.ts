@@ -5,7 +5,8 @@ import { defineApplication, t } from "../../scripts/entries/engine.ts";
 export const application = defineApplication({
   name: "burner",
   tables: { counts: { key: { id: t.u32 }, value: { count: t.u32 } } },
-  operations: { burn: { id: t.u32, work: t.u32 } },
+  operations: { burn: { id: t.u32, work: t.u32 }, rest: {} },
+  gas: { rest: 8 },
   errors: { zero: "Give an id above 0." },
   execute: {
     burn({ id, work }, context) {
@@ -15,5 +16,6 @@ export const application = defineApplication({
       counts.put({ id }, { count: (counts.get({ id })?.count ?? 0) + 1 });
       return "ok";
     },
+    rest: () => "ok",
   },
 });

@@ -45,6 +45,7 @@ export interface SealedCluster extends Cluster {
 interface SealChange {
   readonly expiresAfter?: number;
   readonly fee?: number;
+  readonly gasLimit?: number;
   readonly message?: Uint8Array;
   /** One transfer of 1 when left out. */
   readonly operations?: readonly Operation[];
@@ -86,7 +87,7 @@ export function createSealedCluster({ sealing, rules = LATEST_RULES, ...options 
         keyId: live.key.keyId,
         sender: userOf(user),
         nonce,
-        gasLimit: 4,
+        gasLimit: change.gasLimit ?? 4,
         fee: change.fee ?? 10,
         expiryHeight: Height.plus(node.replica.status.executedHeight, change.expiresAfter ?? 1_000),
       },

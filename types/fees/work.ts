@@ -89,6 +89,17 @@ export const RESERVED_CLASS_MAX = 4;
 export const reservedWorkOf = (sizeClass: number): number =>
   sizeClass === 0 ? SEALED_WORK_RESERVED : 256 * 2 ** Math.min(sizeClass, RESERVED_CLASS_MAX);
 
+/** GW20: from this size class on, the slots of a content can have more gas than class 4 reserves. */
+export const LARGE_CLASS_MIN = 7;
+
+/** GW20: the entries of a ciphertext of any size class, from revision 6 on. A large class has 9 or 17, whose work covers the gas of all its slots. */
+export const revision6EntriesOf = (sizeClass: number): number =>
+  sizeClass < LARGE_CLASS_MIN ? laneEntriesOf(sizeClass) : 2 ** (sizeClass - RESERVED_CLASS_MAX) + 1;
+
+/** GW20: the reserved work of a ciphertext of any size class, from revision 6 on. A full lane still has at most LANE_WORK_MIN. */
+export const revision6ReservedWorkOf = (sizeClass: number): number =>
+  sizeClass < LARGE_CLASS_MIN ? reservedWorkOf(sizeClass) : (LANE_WORK_MIN / LANE_SEALED_MAX) * revision6EntriesOf(sizeClass);
+
 /** GW2: the least gas whose allowance covers this work. */
 export const gasForWork = (work: number): number => Math.max(0, Math.ceil((work - WORK_BASE) / WORK_PER_GAS));
 

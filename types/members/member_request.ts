@@ -143,6 +143,8 @@ function requestFromSsz(value: RequestSsz): MemberRequest | undefined {
   };
 }
 
+/** GW1: a request checks up to two BLS signatures. */
+export const REQUEST_GAS = 1_024;
 const REQUEST_BYTES_MAX = 1_024;
 
 export const memberRequestCodec: Codec<MemberRequest> = defineCodec({

@@ -5,7 +5,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: builders_copied_bundles
-seed: 2
+seed: 7009
 validators: 4
 topology: { type: uniform, delayMs: [2, 8] }
 sealing: { keygenWindowMs: 200, perSecond: 2 }

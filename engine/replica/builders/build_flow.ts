@@ -18,6 +18,7 @@ import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import { nameableAbove } from "../../../types/sync/common_heights.ts";
 import { ORDINARY_HEIGHTS_APART } from "../../../types/votes/fast_finality.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
+import { chooseRequests } from "../../mempool/member_requests.ts";
 import { type Pooled, selectOpen } from "../../mempool/selection.ts";
 import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
 import { Contents } from "../blocks/contents.ts";
@@ -217,7 +218,6 @@ function selectTransactions(
   const takeGas = createGasBudget(gasOf, 1, workMax, rows);
   for (const answer of answers) takeGas?.(answer);
   let keygenCount = 0;
-  let memberCount = answers.length;
   let checkedCount = 0;
 
   function isWorthy(pooled: Pooled): boolean {
@@ -226,7 +226,6 @@ function selectTransactions(
     const transaction = typeof pooled === "number" ? undefined : pooled;
     const keygen = transaction?.keygen;
     if (checkedCount === CHECKED_SHARE * countMax || (transaction !== undefined && !isDue(transaction))) return false;
-    if (transaction?.changesCandidates && ++memberCount > MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
     checkedCount++;
     const result =
       transaction === undefined || keygen === undefined ? solvency.check(pooled) : validateKeygen(context, transaction, keygen);
@@ -240,6 +239,12 @@ function selectTransactions(
   const urgent = selectPriority(context, { height: effect.height, countMax, bytesMax, isCarried: (hash) => carried.has(hash) });
   const worthy = selectOpen(context, {
     urgent: urgent.map(({ transaction }) => transaction),
+    requests: chooseRequests(context, {
+      countMax: MEMBER_BLOCK_TRANSACTIONS_MAX - answers.length,
+      height: effect.height,
+      isCarried: ({ hash }) => carried.has(hash),
+      listOwners: () => application.query("candidates").all.flatMap(({ isAdmitted, owner }) => (isAdmitted ? owner : [])),
+    }),
     bytesMax,
     countMax,
     height: effect.height,

@@ -3,6 +3,7 @@
  *  unknown until they are opened. */
 
 import type { CheckResult, OfferRule, ParsedTransaction, Refusal } from "../../../types/application.ts";
+import { LARGE_CLASS_MIN } from "../../../types/fees/work.ts";
 import type { BlockHash } from "../../../types/ids.ts";
 import { claimsToBeFree, FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import { type Amount, sumOf } from "../../../types/transactions/prechecks.ts";
@@ -19,6 +20,14 @@ import { offerRuleOf } from "../offer_flow.ts";
 import { keepDropped } from "../sealing/list_flow.ts";
 
 const OK: CheckResult = { ok: true };
+/** Its code must not count as a peer's fault, since nodes of earlier releases pass such a ciphertext on. */
+const UNPAID_CLASS: CheckResult = {
+  ok: false,
+  refusal: {
+    ...POOL_REFUSALS.oversize,
+    advice: "Size class 7 needs a gas limit of 256, and class 8 one of 512. Seal it in a smaller class.",
+  },
+};
 /** Key generation messages pay no fee, but there is no sealing key without them, so they are evicted last. */
 const KEYGEN_CLASS = Number.MAX_SAFE_INTEGER;
 /** FE6, MK41: no offer evicts a priority or a free transaction. */
@@ -56,12 +65,17 @@ export function openPoolFees(
 
 /** Checks that a sealed transaction can be paid in addition to its sender's pooled open ones. */
 export function sealedPayable({ prechecks, pool, batches }: Context): CheckPayable {
-  return besideWaiting(
+  const checkPayable = besideWaiting(
     prechecks,
     (sender) => pool.promisedBy(sender) + BigInt(batches.rows.promisedBy(sender)),
     () => "present",
   );
+  return (transaction, promised) => (isLargeForFree(transaction) ? UNPAID_CLASS : checkPayable(transaction, promised));
 }
+
+/** GW20: a large size class takes more of a lane, so its gas limit must be one that the class below cannot hold. */
+const isLargeForFree = ({ sealed }: ParsedTransaction): boolean =>
+  sealed !== undefined && sealed.sizeClass >= LARGE_CLASS_MIN && sealed.gasLimit < 2 * 2 ** sealed.sizeClass;
 
 /** FE4: for what waits already, or what another validator has listed. It may be ordered whatever the prices are by now. */
 export function orderedPayable({ prechecks }: Pick<Context, "prechecks">): CheckPayable {

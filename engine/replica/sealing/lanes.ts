@@ -9,13 +9,13 @@ import { listsRootOf } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { hashToBytes } from "../../../types/codec.ts";
-import { LANE_SEALED_MAX, laneEntriesOf } from "../../../types/fees/work.ts";
+import { LANE_SEALED_MAX, laneEntriesOf, revision6EntriesOf } from "../../../types/fees/work.ts";
 import type { BlockHash, Height, TransactionHash } from "../../../types/ids.ts";
 import { BLOCK_SEALED_MAX, LISTED_BLOCKS_MAX, SEALED_EXPIRY_HEIGHTS_MAX, SEALED_LANE_BYTES_MAX } from "../../../types/limits.ts";
 import { ordersLaneByLists } from "../../../types/protocol_rules.ts";
 import type { Changes } from "../../../types/revisions.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
-import { type FirstListed, leftoversOf, orderSealedLane, type SealedLaneOrder } from "../../sealing/lane.ts";
+import { type FirstListed, leftoversOf, orderSealedLane, type SealedLaneInput, type SealedLaneOrder } from "../../sealing/lane.ts";
 
 /** The blocks needed to recompute ages exactly: the first block of the window also needs what was ordered below it. */
 export const LANE_MEMORY_BLOCKS = SEALED_EXPIRY_HEIGHTS_MAX + LISTED_BLOCKS_MAX;
@@ -60,6 +60,13 @@ const CAPACITY = { count: BLOCK_SEALED_MAX, bytes: SEALED_LANE_BYTES_MAX } as co
 const PRICED_CAPACITY = { ...CAPACITY, count: LANE_SEALED_MAX } as const;
 /** Where calls are joined, a larger ciphertext may have more gas, and counts as several (GW20). */
 const JOINED_CAPACITY = { ...PRICED_CAPACITY, entriesOf: laneEntriesOf } as const;
+const LARGE_CAPACITY = { ...PRICED_CAPACITY, entriesOf: revision6EntriesOf } as const;
+
+function capacityAt(changes: Changes | undefined): SealedLaneInput["capacity"] {
+  if (changes?.largeClasses === true) return LARGE_CAPACITY;
+  if (changes?.joinedCalls === true) return JOINED_CAPACITY;
+  return changes?.pricedWork === true ? PRICED_CAPACITY : CAPACITY;
+}
 
 /** `threshold` is f + 1. `executed`: the last LANE_MEMORY_BLOCKS executed blocks, ascending. `head`: the last of them, or genesis. */
 export function createLanes(options: {
@@ -151,7 +158,7 @@ export function createLanes(options: {
         threshold,
         isOrdered: (id) => isOrdered(parentHash, id),
         firstListed: nodes.get(parentHash)?.leftovers ?? NOTHING_LISTED,
-        capacity: changes?.joinedCalls === true ? JOINED_CAPACITY : changes?.pricedWork === true ? PRICED_CAPACITY : CAPACITY,
+        capacity: capacityAt(changes),
         lot: ordersLaneByLists(rules) ? hashToBytes(listsRootOf(lists)) : undefined,
       });
     },

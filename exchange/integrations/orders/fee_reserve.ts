@@ -1,8 +1,8 @@
 /** OM13: a gateway stops placing orders while its key can still pay to cancel all of them and to close its positions. */
 
+import { COMMON_GAS_LIMIT } from "../../../client/fees.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { COMMON_GAS_LIMIT } from "../../../client/sender.ts";
 import { type FeeAccount, feeAccountReader } from "../../../command/sdk/fee_funds/account.ts";
 import { FeeFunds } from "../../../command/sdk/fee_funds/funds.ts";
 import { costAt } from "../../../types/fees/prices.ts";

@@ -4,28 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import t from "tap";
 import { fetchMembers } from "../../../command/sdk/consortium.ts";
-
-const ID = "aa".repeat(32);
-const EPOCH = { epoch: 0, validatorSetHash: ID, startHeight: 0, startTimeMs: 0, seats: [], next: null, convictions: [], own: null };
-const FOUNDER = {
-  member: ID,
-  owner: ID,
-  address: "",
-  key: ID,
-  store: "0".repeat(32),
-  isSeated: true,
-  isAdmitted: true,
-  admitting: [],
-  expelling: [],
-  requestedMs: 0,
-  leavingMs: null,
-  bond: "0",
-  unbonding: "0",
-  payableMs: null,
-  convictedMs: null,
-  lostTurns: 0,
-  absentMs: null,
-};
+import { EPOCH, FOUNDER, ID } from "./listed.ts";
 
 t.test("fetchMembers: before the first block the table is empty, so it asks again", async (t) => {
   const tables = [[], [FOUNDER]];

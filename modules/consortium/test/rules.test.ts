@@ -22,9 +22,9 @@ const OWN = [STATES.find(({ api }) => api.name === "members"), state];
 const CONSENT = new Uint8Array(64);
 const REVISION = revisionBeside([]);
 
-function found(founders = [A, B, C, D]) {
+function found(founders = [A, B, C, D], revised = REVISION) {
   const members = new TestConsortium(founders, OWN);
-  const run = new Run(REVISION, [plannedModuleOf(REVISION[0].api, NO_DEPOSITS)], { addsGas: false, consortium: members });
+  const run = new Run(revised, [plannedModuleOf(revised[0].api, NO_DEPOSITS)], { addsGas: false, consortium: members });
   const call = (sender, name, input) => run.send(sender, slotsOf(consortium, name, input));
   /** A sender that gets as far as a handler has this result. */
   const mayWrite = (sender) => ["notWriter", "notOwner"].includes(call(sender, "removeWriter", { account: E }));
@@ -187,6 +187,23 @@ t.test("OG3, OG4: writers and invitations end with the owner that has added them
   t.equal(run.send(E, registration(E)), "notMember");
   t.same([call(F, "addWriter", { account: WRITER, consent: CONSENT }), mayWrite(WRITER)], ["ok", true]);
   t.same([call(F, "invite", { account: E }), run.send(E, registration(E))], ["ok", "ok"]);
+});
+
+t.test("OG3: from revision 6 a writer can be offered only its own member, and that offer ends an earlier claim", async (t) => {
+  for (const revision of [5, 6]) {
+    const { run, call } = found(undefined, revisionBeside([], revision));
+    const offer = { type: "owner", owner: F };
+    const rows = () => run.ledger.query("candidates").all;
+    t.same([run.send(B, offer), run.send(A, offer)], ["ok", "memberExists"], "without the key's consent, the first offer stands");
+    t.equal(call(A, "addWriter", { account: F, consent: CONSENT }), "ok");
+    t.same([run.send(A, offer), run.send(B, offer)], revision === 6 ? ["ok", "memberExists"] : ["memberExists", "ok"]);
+    t.same([call(A, "invite", { account: F }), run.send(F, offer)], ["ok", "ok"]);
+    const holders = rows().filter(({ owner, offeredTo }) => owner === F || offeredTo === F);
+    t.same(
+      holders.map(({ id, owner }) => [id, owner]),
+      [[revision === 6 ? A : B, F]],
+    );
+  }
 });
 
 t.test("OG5: a member's invitations are limited, and another one can still invite", async (t) => {

@@ -59,6 +59,7 @@ import {
   whyRotationIsVain,
 } from "./hints.ts";
 import { describeMembers } from "./status_text.ts";
+import { awaitTakeover, TAKEOVER_POLLING } from "./takeover.ts";
 
 type MemberCommand = MemberOperation["type"] | "status" | "accept";
 type KeysIn = (file: string) => Promise<ValidatorKeys>;
@@ -133,14 +134,12 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
   const configOf = () => readConfig(required(values.config, "--config FILE"), warn);
   const config = values.config === undefined && values.node !== undefined ? undefined : await configOf();
   const node = baseUrlOf(values.node ?? `http://${config?.rpc.host}:${config?.rpc.port}`);
-  const json = await requestMembers(node);
   if (command === "status") {
+    const json = await requestMembers(node);
     printResult(json, { json: values.json, text: describeMembers(json) });
     return EXIT_CODES.ok;
   }
-  const members = membersSchema.read(json);
-  if (members === undefined)
-    throw new CommandFailure("environment", `${nameOf(node)} sent no list of members (${membersSchema.explain(json)})`);
+  const members = await readMembers(node);
   const keysIn: KeysIn = async (file) =>
     readKeyFile(file, await readPassphrase(config?.passphraseEnv ?? PASSPHRASE_ENV, values["passphrase-file"]), warn);
   let keys: ValidatorKeys | undefined;
@@ -150,7 +149,9 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
   const { chainId, genesis } = answered(await rpcOf({ node }).genesis(), { node });
   if (isConsortium(genesis)) refuseIf(whyNotInConsortium(command, memberOf(owner.id, members) !== undefined));
   const operation = await operationOf(command, { words, members, ownKeys, keysIn, owner, chainId, isExpulsion: values.expel === true });
-  return send(operation, { node, owner, members, chainId, genesis, json: values.json });
+  const code = await send(operation, { node, owner, members, chainId, genesis, json: values.json });
+  if (code !== EXIT_CODES.ok || command !== "rotate" || !isConsortium(genesis)) return code;
+  return awaitTakeover({ owner: owner.id, before: members, ask: () => readMembers(node) }, TAKEOVER_POLLING);
 }
 
 /** RS1: a signer signs no request of a member, so the operator does that with the key file, on the signer's host. */
@@ -178,6 +179,13 @@ async function requestMembers(node: string): Promise<unknown> {
   const answer = json as { readonly error?: { readonly message: string } };
   if (httpStatus >= 300) throw usageFailure(`${nameOf(node)}: ${answer.error?.message ?? httpStatus}`);
   return answer;
+}
+
+async function readMembers(node: string): Promise<Members> {
+  const json = await requestMembers(node);
+  const members = membersSchema.read(json);
+  if (members !== undefined) return members;
+  throw new CommandFailure("environment", `${nameOf(node)} sent no list of members (${membersSchema.explain(json)})`);
 }
 
 /** Members of genesis are owned by the accounts of their first keys. */

@@ -32,6 +32,11 @@ export interface ModelValidators {
   readonly waiting: readonly Validator[];
 }
 
+/** As the block has left them, so a scenario adds no writer in the block of an offer to it. */
+interface Writers {
+  writesFor(account: string): string | undefined;
+}
+
 const NEVER = TimestampMs.of(0);
 const LOST_TURNS_MAX = 8;
 const PRESENT = { lostTurns: 0, lostHeight: 0, absentMs: 0 } as const;
@@ -48,6 +53,8 @@ export class MemberModel {
   readonly #isConsortium: boolean;
   /** Whether `recordedVotes` is in force. */
   #records = false;
+  /** Whether `offersToWriters` is in force. */
+  #prefersWriters = false;
   /** The validators of the current set and of the pending next set. */
   #seats: readonly Validator[] = [];
 
@@ -71,6 +78,7 @@ export class MemberModel {
 
   begin({ height, timeMs, view, parentView, proposer }: BlockHeader, { before, after, waiting }: ModelValidators, changes: Changes): void {
     this.#records = changes.recordedVotes;
+    this.#prefersWriters = changes.offersToWriters;
     [this.#height, this.#nowMs, this.#seats] = [height, timeMs, [...after.set.validators, ...waiting]];
     const { validators } = before.set;
     if (this.#sets.length === 0) {
@@ -98,7 +106,7 @@ export class MemberModel {
   }
 
   /** Executes a request whose fee is paid, and returns its code. */
-  request({ sender, operation }: MemberRequest): number {
+  request({ sender, operation }: MemberRequest, writers: Writers): number {
     const own = this.#row(sender);
     if (operation.type === "register") {
       if (own?.isSeated === true && own.leavingMs === 0) return MEMBER_CODES.memberExists;
@@ -113,12 +121,23 @@ export class MemberModel {
     if (own === undefined) return MEMBER_CODES.memberNotFound;
     if (operation.type === "rotate") return this.#changeKeys(own, operation);
     if (operation.type === "approve") return this.#approve(own, operation);
+    if (operation.type === "owner") return this.#offer(own, operation.owner, writers);
     if (operation.type === "address") {
       own.address = operation.address;
       return OP.ok;
     }
     assert(operation.type === "leave", "scenarios ask for nothing else");
     own.leavingMs = this.#nowMs;
+    return OP.ok;
+  }
+
+  /** E13, OG3. Scenarios offer members only to fresh accounts, which never accept. */
+  #offer(own: Row, heir: AccountId, writers: Writers): number {
+    const claimants = this.#rows.filter((row) => row !== own && row.offeredTo === heir);
+    const chosen = this.#prefersWriters ? writers.writesFor(heir) : undefined;
+    if (chosen !== own.id && (chosen !== undefined || claimants.length > 0)) return MEMBER_CODES.memberExists;
+    for (const claimant of claimants) claimant.offeredTo = undefined;
+    own.offeredTo = heir;
     return OP.ok;
   }
 

@@ -67,7 +67,7 @@ export function createMembersModel({ genesis, run, kernel }: ModelContext): Modu
         if (report?.ok === true) free(at, members.report(report.value, answering) ? TRANSACTION_CODES.ok : REPORT_CODES.reportVoid);
         const signed = bytes[0] === TRANSACTION_KINDS.member ? signedMemberRequestCodec.decode(bytes) : undefined;
         if (signed?.ok !== true || receipts[at]?.operationCodes.length !== 1) continue;
-        const code = members.request(signed.value.request);
+        const code = members.request(signed.value.request, kernel().members);
         receipts[at] = { code: TRANSACTION_CODES[code === OPERATION_CODES.ok ? "ok" : "operationsFailed"], operationCodes: [code] };
       }
       members.end(seats, kernel().changes());

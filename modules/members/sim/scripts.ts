@@ -2,10 +2,11 @@
 
 import type { Script, ScriptContext, Step } from "../../../chaos/combined/script.ts";
 import type { LegacyOperations } from "../../../chaos/modules/declared.ts";
+import { signRequest } from "../../../chaos/modules/member_requests.ts";
 import type { Actor } from "../../../chaos/workload/genesis.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { type MemberOperation, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
-import { ownersOf, signRequest } from "./workload.ts";
+import { ownersOf } from "./workload.ts";
 
 export const legacyOperations: LegacyOperations = {
   names: ["register", "rotate", "leave", "approve", "address", "owner", "bond", "unbond"] satisfies MemberOperation["type"][],

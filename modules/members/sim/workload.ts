@@ -1,22 +1,17 @@
 /** CW5 The owners of members are clients that request the changes of the validator set that the scenario names, and track which are still
  *  due. Owners are accounts, so they act whatever happens to their validators. */
 
-import { LATE } from "../../../chaos/modules/clients.ts";
-import { choicesOf } from "../../../chaos/modules/declared.ts";
+import { signRequest } from "../../../chaos/modules/member_requests.ts";
 import { lastingHonest } from "../../../chaos/scenario/check.ts";
 import type { MemberChange } from "../../../chaos/scenario/manifest.ts";
-import { type Actor, actorOf, feeOf, isConsortiumRun, validatorKeysOf } from "../../../chaos/workload/genesis.ts";
+import { type Actor, actorOf, isConsortiumRun, validatorKeysOf } from "../../../chaos/workload/genesis.ts";
 import type { KeyChangeOf, ModuleWorkload, WorkloadContext } from "../../../chaos/workload/module_workload.ts";
 import type { Outcome } from "../../../chaos/workload/simulated_client.ts";
-import { hashTransaction } from "../../../crypto/hashes.ts";
-import { PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
 import type { StoreId } from "../../../types/ids.ts";
-import { type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
+import type { MemberOperation } from "../../../types/members/member_request.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
 import { NOT_MEMBER } from "../../../types/modules/consortium.ts";
-import { REQUEST_GAS } from "../api.ts";
 
-/** An expiry height that no run reaches. */
 /** A store id that no node has. */
 const LOST_STORE = "e".repeat(32) as StoreId;
 const AGAIN_US = 500_000;
@@ -33,14 +28,6 @@ export function ownersOf({ scenario, ed25519 }: Keys): readonly Actor[] {
 export function startMemberWorkload(context: WorkloadContext): ModuleWorkload | undefined {
   const { scenario, keyChangeOf } = context;
   return scenario.members && keyChangeOf && startOwners({ ...context, keyChangeOf });
-}
-
-export function signRequest({ scenario, workload: { chainId } }: WorkloadContext, owner: Actor, operation: MemberOperation) {
-  const isPriced = choicesOf(scenario.modules).some(({ name }) => name === "fees");
-  const feeMax = BigInt((isPriced ? PRICE_MULTIPLE_MAX : 1) * feeOf(REQUEST_GAS));
-  const request = { chainId, sender: owner.account, nonce: owner.nonce++, expiryHeight: LATE, feeMax, operation };
-  const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
-  return { bytes, hash: hashTransaction(bytes), expiryHeight: LATE };
 }
 
 function startOwners(context: WorkloadContext & { readonly keyChangeOf: KeyChangeOf }): ModuleWorkload {

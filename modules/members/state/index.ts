@@ -2,14 +2,15 @@
  *  from which height on the validator set can change (E38, E45). */
 
 import { isConsortium } from "../../../crypto/planned_consortium.ts";
+import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import type { ModuleHooks, ModuleStore, TransactionHandler } from "../../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
 import { META } from "../../../ledger/tables/record_layout.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
-import type { LegacyWork } from "../../../ledger/work/interface.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { MEMBERS_MAX, type MembersParameters } from "../../../types/members/members.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { createSwitchMarks } from "../../compat/members_switch.ts";
@@ -49,7 +50,7 @@ function open(context: Context): ModuleStore {
     start(reader, declared) {
       const activation = epochActivationOf(configured, planned());
       store.activation = activation && isConsortium(genesis) ? { ...activation, canExpelToThree: true } : activation;
-      return { queries: { candidates: () => store }, ...hooksOf(context, store, { markAt, reader, work: declared.workOf(api) }) };
+      return { queries: { candidates: () => store }, ...hooksOf(context, store, { markAt, reader, declared }) };
     },
   };
 }
@@ -57,7 +58,11 @@ function open(context: Context): ModuleStore {
 function hooksOf(
   { state: ledger, genesis, backends }: Context,
   store: MemberStore,
-  { markAt, reader, work }: { readonly markAt: (height: number) => number; readonly reader: TransactionReader; readonly work: LegacyWork },
+  {
+    markAt,
+    reader,
+    declared,
+  }: { readonly markAt: (height: number) => number; readonly reader: TransactionReader; readonly declared: DeclaredModules },
 ): ModuleHooks {
   const { chainId } = ledger.meta;
   if (store.activation === undefined) {
@@ -68,13 +73,14 @@ function hooksOf(
   }
   assert(backends !== undefined, "E13: a ledger with members is given the suites that check their keys");
   const { parameters } = store.activation;
-  const rules = { ...backends, chainId, parameters, changes: () => ledger.changes, isConsortium: isConsortium(genesis) };
+  const writesFor = (account: AccountId) => declared.environment.membership.writesFor(account);
+  const rules = { ...backends, chainId, parameters, changes: () => ledger.changes, isConsortium: isConsortium(genesis), writesFor };
   const members = createMembers({ ledger, store, genesis, rules });
   return {
     reservedAccount: MEMBER_BOND_ACCOUNT,
     funds: fundsOf(store),
     transactions: new Map<number, TransactionHandler>([
-      [TRANSACTION_KINDS.member, requestHandler(ledger, members.executor, work, reader)],
+      [TRANSACTION_KINDS.member, requestHandler(ledger, members.executor, declared.workOf(api), reader)],
       [TRANSACTION_KINDS.report, reportHandler(ledger, members.slashing)],
     ]),
     beginBlock: members.begin,

@@ -102,9 +102,13 @@ export class MemberExecutor {
   #nameOwner(own: Member, owner: AccountId): number {
     if (!this.#rules.changes().ownersAccept) return this.#isTaken(owner, own) ? MEMBER_CODES.memberExists : this.#change(own, { owner });
     if (owner === own.owner) return this.#change(withoutOffer(own), {});
-    // With two offers, the account's first request could accept the wrong one.
-    const hasOffer = this.#members.all.some(({ id, offeredTo }) => offeredTo === owner && id !== own.id);
-    return hasOffer || this.#isTaken(owner, own) ? MEMBER_CODES.memberExists : this.#change(own, { offeredTo: owner });
+    // With two offers, the account's first request could accept the wrong one. A writer has chosen its member, whose offer wins (OG3).
+    const claimant = this.#members.all.find(({ id, offeredTo }) => offeredTo === owner && id !== own.id);
+    const chosen = this.#rules.changes().offersToWriters ? this.#rules.writesFor(owner) : undefined;
+    const isClaimed = chosen === undefined ? claimant !== undefined : chosen !== own.id;
+    if (isClaimed || this.#isTaken(owner, own)) return MEMBER_CODES.memberExists;
+    if (claimant !== undefined) this.#members.put(withoutOffer(claimant));
+    return this.#change(own, { offeredTo: owner });
   }
 
   /** Whether the account owns a member or is the id of one, which keeps it from owning `member` unless it is that one's id. */

@@ -28,6 +28,8 @@ export interface MemberRules extends CryptoBackends {
   readonly parameters: MembersParameters;
   readonly changes: () => Changes;
   readonly isConsortium: boolean;
+  /** OG4: in a consortium, the member for which this account is a writer. */
+  readonly writesFor: (account: AccountId) => AccountId | undefined;
 }
 
 interface CheckedBlock {

@@ -33,3 +33,31 @@ t.test("describeMembers: a row for each member, with its state and votes", async
   t.match(seenBy(B), /no validator, and may be stopped/);
   t.equal(describeMembers({ epoch: "three" }), undefined, "another shape is printed as it is");
 });
+
+t.test("describeMembers: a consortium has the words of its commands, and its founders' addresses", async (t) => {
+  const [D, E, F] = ["dd", "ee", "ff"].map((byte) => byte.repeat(32));
+  const response = {
+    epoch: 3,
+    seats: [{ member: A }, { member: B }],
+    next: null,
+    own: { key: A, seat: 0, mayStop: false },
+    members: [
+      { ...PLAIN, member: A, isAdmitted: true },
+      { ...PLAIN, member: B, isAdmitted: false },
+      { ...PLAIN, member: C, isAdmitted: true, absentMs: 7, address: "/dns/moved/tcp/1" },
+      { ...PLAIN, member: D, isAdmitted: false },
+      { ...PLAIN, member: E, isAdmitted: false, admitting: [A] },
+      { ...PLAIN, member: F, isAdmitted: true, admitting: [A, C] },
+    ],
+  };
+  const addresses = new Map([B, C].map((member) => [member, "/dns/first/tcp/1/p2p/peer"]));
+  t.same(describeMembers(response, { addresses })?.split("\n").slice(2), [
+    "Member        State                 Votes to admit  Votes to remove  Address",
+    "aaaaaaaaaaaa  validator 0                        0                0  (this node)",
+    "bbbbbbbbbbbb  validator 1, removed               0                0  /dns/first/tcp/1",
+    "cccccccccccc  member, absent                     0                0  /dns/moved/tcp/1",
+    "dddddddddddd  not a member                       0                0  -",
+    "eeeeeeeeeeee  candidate                          1                0  -",
+    "ffffffffffff  candidate, admitted                2                0  -",
+  ]);
+});

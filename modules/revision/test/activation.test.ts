@@ -176,11 +176,11 @@ t.test("RV2: a node below the latest revision says what stays open, and how to r
     warnOfOlderRevision(await open(application, (genesis) => withRevision(genesis, number)), { warn: (_, line) => lines.push(line) });
     return lines;
   };
-  const [line] = await linesOf("ledger", 4);
-  t.match(line, /^at height 0 this chain has revision 4 of the rules, and the latest is \d\. .*sealstone upgrade plan revision$/);
+  const [line] = await linesOf("ledger", 5);
+  t.match(line, /^at height 0 this chain has revision 5 of the rules, and the latest is \d\. .*sealstone upgrade plan revision$/);
   t.strictSame(
     Object.values(CHANGES).filter(({ without }) => line.includes(without)),
-    Object.values(CHANGES).filter((change) => change.revision > 4 && change.modules.includes("kernel")),
+    Object.values(CHANGES).filter((change) => change.revision > 5 && change.modules.includes("kernel")),
   );
   const { length } = Object.values(CHANGES).filter(({ modules }) => modules.includes("kernel"));
   const counted = new RegExp(`revision 0 of the rules.* ${length} known problems\\. See "Chains at revision 0".*upgrade plan revision$`);

@@ -60,6 +60,15 @@ t.test("RV1: genesis begins with the latest revision, and warns if --revision or
   );
   t.equal(await make(named), "25");
   t.match(await make(named, "--revision", "0"), /contradicts the module revision/);
+  const assets = [{ asset: 0, decimals: 6, issuer: "ab".repeat(32) }];
+  const naming = (entry) => write("naming.json", JSON.stringify({ assets, modules: [{ name: "revision", ...entry }] }));
+  for (const parameters of [{ recordsMax: 100_000, recordDeposit: "5" }, { recordsMax: 100_000 }, undefined]) {
+    const made = await make(naming({ parameters }), "--revision", "5");
+    t.strictSame([made, revisionOf(await readGenesis(out))], ["25", 5], `the chosen revision takes ${JSON.stringify(parameters)}`);
+  }
+  t.match(await make(naming({ version: 5, parameters: { recordsMax: 2 ** 32 - 1 } })), /modules\[0\].parameters: recordsMax must be/);
+  t.match(await make(naming({ version: 6 }), "--revision", "5"), /--revision 5 contradicts the module revision/);
+  t.match(await make(naming({ version: 99 }), "--revision", "5"), /this release has version 1, 2, 3, 4, 5, 6\b/);
   for (const file of CLASHING) t.match(await make(ledger, "--revision", "1", "--application", file), /give your application others/);
   t.match(await make(ledger, "--revision", `${LATEST + 1}`), /--revision must be a whole number from 0 to/);
 });

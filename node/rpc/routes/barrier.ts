@@ -8,7 +8,7 @@ import { type ServedRoute, serve } from "../http/serve.ts";
 const FAILURES = {
   notOffered: {
     status: 404,
-    message: "only an active validator of a chain at revision 5 offers barriers",
+    message: "only an active validator of a chain at revision 5 or later offers barriers",
     canRetry: false,
     advice: "ask such a validator, or send a transaction and read at its height, as the SDK's `barrier` does",
   },

@@ -42,7 +42,7 @@ function scenarioRow({ name, about, fields }: AnyFault): readonly string[] {
   const { plan, kernel = plan } = kindNamed(name);
   const real =
     name === "custom"
-      ? ["[`runScenario`](../chaos/your-application.md#your-own-faults)"]
+      ? ["[`runScenario`](chaos-tests.md#your-own-faults)"]
       : "unsupported" in plan
         ? "unsupported" in kernel
           ? []

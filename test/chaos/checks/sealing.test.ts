@@ -2,16 +2,24 @@
 
 import t from "tap";
 import { createFinalChain } from "../../../chaos/checks/final_chain.ts";
+import { createLargeClasses } from "../../../chaos/checks/large_classes.ts";
 import { createLeaks } from "../../../chaos/checks/leaked_shares.ts";
 import { createNoCensorshipChecker } from "../../../chaos/checks/no_censorship.ts";
 import { createSameOpeningsChecker } from "../../../chaos/checks/same_openings.ts";
 import { createSealedBlocks } from "../../../chaos/checks/sealed_blocks.ts";
 import { createIrrevocable, createSecrecyChecker } from "../../../chaos/checks/secrecy.ts";
 import { createShareDisciplineChecker } from "../../../chaos/checks/share_discipline.ts";
-import { Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
+import type { UpgradeStep } from "../../../chaos/scenario/manifest.ts";
+import { hashTransaction } from "../../../crypto/hashes.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { type AccountId, Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { Message } from "../../../types/message.ts";
+import { revisionModuleOf } from "../../../types/modules/revision.ts";
+import { planOperations } from "../../../types/modules/upgrade_plan.ts";
 import type { ListEntry } from "../../../types/sealing/envelope.ts";
+import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { DecryptionResult, KeyId } from "../../../types/sealing/sealing.ts";
+import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { payloadOf } from "../../support/consensus_fixture.ts";
 import {
   finalizes,
@@ -114,16 +122,17 @@ const entryOfId = (id: TransactionHash, expiryHeight = 9): ListEntry => ({
   sizeClass: 0,
 });
 
+function listOf(from: number, entries: readonly ListEntry[], sequence = 1): InclusionList {
+  return { epoch: Epoch.of(0), view: View.of(1), sequence, validator: ValidatorIndex.of(from), entries, signature: new Uint8Array(64) };
+}
+
 function lists(from: number, entries: readonly ListEntry[], sequence = 1): Untimed {
-  const validator = ValidatorIndex.of(from);
-  return sends(from, {
-    type: "list",
-    list: { epoch: Epoch.of(0), view: View.of(1), sequence, validator, entries, signature: new Uint8Array(64) },
-  });
+  return sends(from, { type: "list", list: listOf(from, entries, sequence) });
 }
 
 function censorshipOf(events: readonly Untimed[]): string | undefined {
-  const checker = createNoCensorshipChecker(cluster, { blocks: createSealedBlocks(), chain: createFinalChain(cluster) });
+  const largeClasses = createLargeClasses(cluster, undefined);
+  const checker = createNoCensorshipChecker(cluster, { blocks: createSealedBlocks(), chain: createFinalChain(cluster), largeClasses });
   return firstViolation(checker, [proposed, ...events, stores(0, SEALED), ...finalizes(0, SEALED)])?.detail;
 }
 
@@ -137,6 +146,74 @@ t.test("noCensorship: named by every honest validator but the leader and left ou
   t.equal(censorshipOf(all(entryOfId(OTHER_HASH)).slice(1)), undefined, "not named by one");
   const [first] = others as [number];
   t.equal(censorshipOf([lists(first, [], 1), ...all(entryOfId(OTHER_HASH))]), undefined, "an earlier list of one does not name it");
+});
+
+/** Validator 0 executes a plan that raises the revision at this height. */
+function raises({ revision, height }: { readonly revision: number; readonly height: number }): Untimed {
+  const plan = { name: "raise", sequence: 1, height, modules: [plannedModuleOf(revisionModuleOf(revision))] };
+  const operations = planOperations({ plan, signatures: [] });
+  const payload = {
+    chainId: cluster.chainId,
+    sender: "11".repeat(32) as AccountId,
+    nonce: 0,
+    expiryHeight: Height.of(9),
+    feeMax: 0n,
+    operations,
+  };
+  const bytes = buildTransaction({ payload, sign: () => new Uint8Array(64) });
+  const { header, blockHash, block } = makeBlock(FIXTURE, undefined, { view: 2, transactions: [bytes] });
+  const receipts = [{ hash: hashTransaction(bytes), code: 0 }] as never;
+  const executed = { height: header.height, blockHash, stateRoot: header.executedRoot, receipts, bundleReceipts: [], openings: [] };
+  return saved(0, { blocks: [{ blockHash, block }], operations: [executed] });
+}
+
+/** Whether a lane of `count` at executed height 5 is reported for leaving out a ciphertext that all have named. */
+function isLaneReported(given: { revision?: number; raise?: Untimed; sizeClass?: number; count?: number }): boolean {
+  const { raise, sizeClass = 8, count = 30, ...genesis } = given;
+  const transactions = Array.from({ length: count }, (_, index) => Uint8Array.of(2, index));
+  const change = { sealedCount: count, keyId: KEY, executedHeight: Height.of(5) };
+  const made = makeBlock(FIXTURE, undefined, { view: 1, transactions, change });
+  const entries = [{ ...entryOfId(OTHER_HASH), sizeClass }];
+  const carried = MEMBERS.map((validator) => listOf(validator, entries));
+  const largeClasses = createLargeClasses({ ...cluster, ...genesis }, undefined);
+  if (raise !== undefined) firstViolation(largeClasses, [raise]);
+  const checker = createNoCensorshipChecker(cluster, { blocks: createSealedBlocks(), chain: createFinalChain(cluster), largeClasses });
+  const named = MEMBERS.map((validator) => lists(validator, entries));
+  const events = [...named, stores(0, { ...made, block: { ...made.block, lists: carried } }), ...finalizes(0, made)];
+  return firstViolation(checker, events) !== undefined;
+}
+
+t.test("GW20: noCensorship: a lane of 30 counts as full only with a large class, where revision 6 can be in force", async (t) => {
+  const cases = [
+    ["revision 5", { revision: 5 }, true],
+    ["revision 5, 62 ciphertexts", { revision: 5, count: 62 }, true],
+    ["revision 5, 63 that fill the lane's bytes", { revision: 5, count: 63 }, false],
+    ["revision 5, 63 of size class 6", { revision: 5, count: 63, sizeClass: 6 }, true],
+    ["revision 0", { revision: 0 }, true],
+    ["raised to 5", { revision: 4, raise: raises({ revision: 5, height: 3 }) }, true],
+    ["raised to 6 above the executed height", { revision: 5, raise: raises({ revision: 6, height: 6 }) }, true],
+    ["raised to 6 at the executed height", { revision: 5, raise: raises({ revision: 6, height: 5 }) }, false],
+    ["revision 6", { revision: 6 }, false],
+    ["revision 6, size class 6", { revision: 6, sizeClass: 6 }, true],
+    ["an unknown revision", {}, false],
+  ] as const;
+  for (const [what, given, isReported] of cases) t.equal(isLaneReported(given), isReported, what);
+});
+
+t.test("GW20: largeClasses: after an accepted raise, certain only if its plan cannot be dropped", async (t) => {
+  const step = { atMs: 0, heightsAhead: 4, modules: [{ name: "revision" }], isAwaited: true };
+  const isInForce = (revision: number, upgrade: UpgradeStep) => {
+    const largeClasses = createLargeClasses(
+      { ...cluster, revision },
+      { modules: { perSecond: 0, genesis: [], upgrades: [upgrade], lacking: [] } },
+    );
+    firstViolation(largeClasses, [raises({ revision: 6, height: 5 })]);
+    return largeClasses.isInForce(5);
+  };
+  t.equal(isInForce(5, step), true);
+  t.equal(isInForce(4, step), undefined, "it skips a revision");
+  t.equal(isInForce(5, { ...step, defect: "badParameters" }), undefined);
+  t.equal(isInForce(5, { ...step, modules: [...step.modules, { name: "lockers" }] }), undefined, "another entry may be invalid");
 });
 
 t.test("sameOpenings: honest validators that open differently, or blame an honest one, fires", async (t) => {

@@ -15,7 +15,7 @@ import { writeApplication } from "./applications.ts";
 
 t.setTimeout(600_000);
 
-const WALLET = blocksOf("docs/build/applications.md").find(({ text }) => text.includes('name: "wallet"'))?.text ?? "";
+const WALLET = blocksOf("docs/build/workloads.md").find(({ text }) => text.includes('name: "wallet"'))?.text ?? "";
 
 /** The manual's wallet, which creates money on a transfer to oneself. */
 function writeWallet(t: Test, change = (text: string): string => text): string {

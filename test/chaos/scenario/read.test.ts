@@ -110,6 +110,8 @@ const MISTAKES: readonly (readonly [string, string])[] = [
   ["version: 1\nprotocol: { commonHeightsApart: 8 }\nexpectStateSync: [4]", "expectStateSync[0]: must be below 4"],
   ["version: 1\nprotocol: { prunes: true }", "protocol.prunes: needs protocol.commonHeightsApart"],
   ["version: 1\nprotocol: { commonHeightsApart: 8, prunes: true }\nsealing: {}", "protocol.prunes: cannot be used with sealing"],
+  ["version: 1\nsealing: { perSecond: 0, largeBursts: [{ at: 1s, count: 8 }] }", "sealing.largeBursts: needs workload.clients"],
+  ["version: 1\nsealing: { largeBursts: [{ at: 7s, count: 8 }] }", "sealing.largeBursts: must lie within the fault phase"],
   [
     "version: 1\nprotocol: { delta: 5 }",
     'protocol: unknown "delta" (did you mean "deltaMsMin" or "deltaMsMax"?); allowed here: deltaMsMin, deltaMsMax',

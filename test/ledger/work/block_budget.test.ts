@@ -14,7 +14,7 @@ import {
 import { signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { ALICE, BOB, transfer } from "../ledger_fixture.ts";
-import { burn, feeOf, run, WorkFixture } from "./work_fixture.ts";
+import { burn, feeOf, REVISION, REVISION_4, run, WorkFixture } from "./work_fixture.ts";
 
 const PAY = [transfer(BOB, 1n)];
 const heavy = (gas: number) => [...burn(8 * gas), gasSlot(gas)];
@@ -22,7 +22,7 @@ const times = (length, make) => Array.from({ length }, make);
 const tally = (codes) => Object.fromEntries([...Map.groupBy(codes, String)].map(([code, all]) => [code, all.length]));
 
 /** `pass.work` is taken before each block's transactions. `pass.closing` is what is left after them. */
-function openFixture(more = {}) {
+function openFixture(more = {}, revision = REVISION) {
   const pass = { work: 0, hasRun: false, closing: 0 };
   const hooks = ({ work }) => ({
     beginBlock() {
@@ -32,7 +32,7 @@ function openFixture(more = {}) {
       pass.closing = work.block.left;
     },
   });
-  return { fixture: new WorkFixture({ hooks, more }), pass };
+  return { fixture: new WorkFixture({ hooks, more, revision }), pass };
 }
 
 t.test("GW13: a pass leaves less for the transactions, and the first ones always run", async (t) => {
@@ -128,13 +128,16 @@ t.test("GW14: a pass that its module can do without never overdraws a block", as
 });
 
 t.test("GW15: a transaction without slots does not inherit the fuel of one that this node has loaded before", async (t) => {
-  const { fixture, pass } = openFixture({ members: DEFAULT_MEMBERS_PARAMETERS });
-  fixture.execute([fixture.transaction(run("fuel", { gas: 50_000, work: 0 }))]);
-  const operation = { type: "bond", amount: 1n };
-  const request = { chainId: fixture.chainId, sender: BOB, nonce: 0, expiryHeight: 10_000, feeMax: 10n ** 7n, operation };
-  const { transaction } = fixture.ledger.parse(signedMemberRequestCodec.encode({ request, signature: new Uint8Array(64) }));
-  pass.work = 1_600_000;
-  t.same(fixture.resultsOf([transaction]), ["memberNotFound"]);
+  // From revision 5 a request runs in any case.
+  for (const revision of [REVISION_4, REVISION]) {
+    const { fixture, pass } = openFixture({ members: DEFAULT_MEMBERS_PARAMETERS }, revision);
+    fixture.execute([fixture.transaction(run("fuel", { gas: 50_000, work: 0 }))]);
+    const operation = { type: "bond", amount: 1n };
+    const request = { chainId: fixture.chainId, sender: BOB, nonce: 0, expiryHeight: 10_000, feeMax: 10n ** 7n, operation };
+    const { transaction } = fixture.ledger.parse(signedMemberRequestCodec.encode({ request, signature: new Uint8Array(64) }));
+    pass.work = 1_600_000;
+    t.same(fixture.resultsOf([transaction]), ["memberNotFound"]);
+  }
 });
 
 t.test("GW13: a hook that runs just before the transactions leaves less for them", async (t) => {

@@ -194,3 +194,14 @@ t.test("TH11: a height is proved although the ledger has left it before its bloc
   }
   t.same([accounts.latest?.accounts.height, accounts.latest?.header.height], [1, 2]);
 });
+
+t.test("CL32: the first wait for a missing state asks for its header at once, as an awaited one", async (t) => {
+  const { accounts } = nodeOf();
+  const requests = [];
+  accounts.onRead((height, how) => requests.push([height, how]));
+  accounts.noteExecuted(Height.of(1), 0);
+  accounts.noteAwaited({ isMissing: false });
+  t.strictSame(requests, []);
+  for (const _ of [1, 2]) accounts.noteAwaited({ isMissing: true });
+  t.strictSame(requests, [[1, { isAwaited: true }]]);
+});

@@ -8,6 +8,9 @@ const OF_NODES = ["fewSealed", "openMs", "listIntervalMs", "poolTransactionsMax"
 export const sealingPart: ScenarioPart = {
   obstacles({ sealing }) {
     const changed = sealing === undefined ? [] : OF_NODES.filter((name) => sealing[name] !== DEFAULT_SEALING[name]);
-    return obstacleIf(changed.length > 0, `sealing: ${changed.join(", ")}: real nodes have their own; leave that out`);
+    return [
+      ...obstacleIf(changed.length > 0, `sealing: ${changed.join(", ")}: real nodes have their own; leave that out`),
+      ...obstacleIf(sealing?.largeBursts !== undefined, "sealing.largeBursts: only simulated clients send them; leave that out"),
+    ];
   },
 };

@@ -2,7 +2,10 @@
  *  lists all the same. */
 
 import t from "tap";
+import { sealedPayable } from "../../../../engine/replica/builders/promises.ts";
+import { FAULT_CODES } from "../../../../node/ingress/refusals.ts";
 import { View } from "../../../../types/ids.ts";
+import { messageBytesOf } from "../../../../types/sealing/envelope.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
 import type { ClusterNode } from "../../../support/cluster.ts";
 import { disagreements } from "../../../support/cluster.ts";
@@ -91,6 +94,28 @@ t.test("SL2: pools are full of different transactions: lists that name what othe
     [0, 0, 0, 0],
   );
   t.same(disagreements(cluster.nodes), []);
+});
+
+t.test("GW20: a ciphertext of a large size class is listed only with a gas limit that needs the class", async (t) => {
+  const cluster = createSealedCluster({ count: 4, seed: 1 });
+  cluster.generateKey();
+  const hashes = [
+    [6, 1],
+    [7, 255],
+    [7, 256],
+    [8, 511],
+    [8, 512],
+  ].map(([sizeClass, gasLimit], user) => {
+    const bytes = cluster.seal(user, { message: new Uint8Array(messageBytesOf(sizeClass)), gasLimit, fee: 1_000 });
+    return cluster.nodes.map((_, node) => cluster.hand(node, bytes))[0];
+  });
+  cluster.run({ forMs: 3_000 });
+  t.same(
+    hashes.map((hash) => codesOf(cluster.nodes[0]).has(hash)),
+    [true, false, true, false, true],
+  );
+  const { refusal } = sealedPayable({})({ sealed: { sizeClass: 8, gasLimit: 1 } }, 0n);
+  t.same([refusal.code, FAULT_CODES.has(refusal.code)], ["oversize", false], "a node of an earlier release passes it on in good faith");
 });
 
 t.test("lists come from their makers alone: what others pass on is not looked at", async (t) => {

@@ -108,14 +108,15 @@ t.test("GW7: with priced work a lane has 512 transactions, and the others stay l
   t.same([old.lane.length, priced.lane, priced.leftovers.size], [600, old.lane.slice(0, 512), 88]);
 });
 
-t.test("GW20: from revision 5, a larger ciphertext takes up to 8 of the lane's entries", async (t) => {
+t.test("GW20: a larger ciphertext takes up to 8 of the lane's entries from revision 5, and up to 17 from revision 6", async (t) => {
   function lengthsOf(sizeClass) {
     const lanes = createLanes({ threshold: 2, executed: [], head: hashOf(0) });
     const entries = Array.from({ length: 600 }, (_, at) => ({ ...ENTRY, sizeClass, id: hashOf(1_000 + at), expiryHeight: Height.of(9) }));
     const child = { height: Height.of(1), rules: LATEST_RULES, lists: [listOf(entries)] };
-    return [4, 5].map((revision) => lanes.laneOver(hashOf(0), { ...child, changes: changesOf(revision) }).lane.length).join(" ");
+    return [4, 5, 6].map((revision) => lanes.laneOver(hashOf(0), { ...child, changes: changesOf(revision) }).lane.length).join(" ");
   }
-  t.same([0, 1, 2, 3, 4, 8].map(lengthsOf), ["512 512", "512 256", "512 128", "512 64", "512 64", "63 63"]);
+  t.same([0, 1, 2, 3, 4].map(lengthsOf), ["512 512 512", "512 256 256", "512 128 128", "512 64 64", "512 64 64"]);
+  t.same([6, 7, 8].map(lengthsOf), ["249 64 64", "126 64 56", "63 63 30"]);
 });
 
 t.test("a block whose parent is not known yet, as after a restart, counts once the parent is known", async (t) => {
