@@ -191,4 +191,7 @@ t.test("UP17: with the revision of release 0.5.0, a venue file and a template ge
     const { genesis } = await init({ ...source, revision, validators: "1" });
     t.equal(genesis.plan.modules[namesIn(genesis).indexOf("margin")].version, version);
   }
+  const limited = fileOf(readFileSync(venue, "utf8").replace(/^modules:.*$/m, "modules:\n  revision: { recordsMax: 100000 }"));
+  const { genesis } = await init({ venue: limited, revision: "5", validators: "1" });
+  t.equal(revisionOf(genesis), 5, "an earlier revision has the defaults of its parameters");
 });

@@ -136,6 +136,8 @@ t.test("RV1: network init and testnet export begin with the latest revision, and
   };
   t.strictSame([await init({}), await init({ revision: "0" }), await init({ application: CLASHING[0], revision: "0" })], [LATEST, 0, 0]);
   await t.rejects(init({ application: CLASHING[0] }), /give your application others/);
+  const template = write("records.json", JSON.stringify({ modules: [{ name: "revision", parameters: { recordsMax: 100_000 } }] }));
+  t.equal(await init({ template, revision: "5" }), 5, "the chosen revision has the defaults of its parameters");
   const exported = async (...more) =>
     (await exportTestnet(parseExportOptions(["k8s", newDirectory(), "--validators", "1", ...more]).options, [])).geneses.map(revisionOf);
   t.strictSame([await exported(), await exported("--revision", "0")], [[LATEST], [0]]);
