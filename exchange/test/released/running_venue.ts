@@ -10,7 +10,7 @@ import { commandLineOf } from "../../../command/runtimes.ts";
 import { moveToFreePorts } from "../../../test/released/released_network.ts";
 import { temporaryDirectory } from "../../../test/released/releases.ts";
 import { addToJson, until } from "../../../test/support/local_nodes.ts";
-import { followClockFile } from "./shifted_clock.ts";
+import { followClockFile, writeClockFile } from "./shifted_clock.ts";
 
 export const VALIDATORS = [0, 1, 2, 3] as const;
 
@@ -20,7 +20,7 @@ export async function startVenue(t: Test, { checkout, file, startMs }: { checkou
   const at = (...names: string[]): string => join(directory, ...names);
   const own = (validator: number, name: string): string => at("net", "127.0.0.1", `v${validator}`, name);
   const systemNow = Date.now.bind(Date);
-  const setTime = (timeMs: number): void => writeFileSync(at("clock"), String(timeMs - systemNow()));
+  const setTime = (timeMs: number): void => writeClockFile(at("clock"), { offsetMs: timeMs - systemNow() });
   setTime(startMs);
   followClockFile(at("clock"));
   delete process.env.SEALSTONE_PASSPHRASE;
@@ -72,11 +72,16 @@ export async function startVenue(t: Test, { checkout, file, startMs }: { checkou
     reach,
     seedFileOf: (name: string): string =>
       name.startsWith("reporter") ? at("net", name, "account.seed") : at("net", "accounts", `${name}.seed`),
-    /** Stops all, and then starts them from this checkout. */
+    /** Stops all, and then starts them from this checkout. The clocks stand still meanwhile, since a slow machine can take the 30 s after
+     *  which a venue has had an outage (X42). */
     async upgradeAll(): Promise<void> {
       const { executedHeight } = await statusOf(0);
+      const untilMs = Date.now() + 1_000;
+      writeClockFile(at("clock"), { offsetMs: Date.now() - systemNow(), untilMs });
       await Promise.all(VALIDATORS.map(stop));
       for (const validator of VALIDATORS) start(validator, undefined);
+      for (const validator of VALIDATORS) await reach(validator, executedHeight);
+      setTime(untilMs);
       for (const validator of VALIDATORS) await reach(validator, executedHeight + 8);
     },
     /** Restarts it from this checkout, and waits until it has caught up. */
