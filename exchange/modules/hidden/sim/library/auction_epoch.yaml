@@ -2,7 +2,8 @@
 # yaml-language-server: $schema=../../../../../chaos/scenario/scenario.schema.json
 version: 1
 name: auction_epoch
-seed: 2335
+# With this seed an auction asks for its opening while the validator is down.
+seed: 2336
 validators: 5
 protocol: { deltaMsMin: 100, deltaMsMax: 1000 }
 topology: { type: uniform, delayMs: 35ms..45ms }
