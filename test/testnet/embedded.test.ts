@@ -61,7 +61,11 @@ t.test("startTestnet: payments, questions and a partition, from a program and fr
   t.match(watched, { exitCode: 0, stdout: /^1 .*\n2 .*\n$/ });
   t.equal(BigInt(available) % 10n, 5n);
   t.match(await sealstone("why", "--node", url), { exitCode: 0, stdout: /"isFinal": true/ });
-  t.match(await sealstone("why", "--height", "2", "--node", url), { exitCode: 0, stdout: /proposed height 2 .* was final after/ });
+  // A node knows only the latest views, and none from before it joined the others.
+  const { height } = await (await fetch(`${url}/v1/status`)).json();
+  const explained = new RegExp(`proposed height ${height} .* was final after`);
+  const why = await sealstone("why", "--height", `${height}`, "--node", url);
+  t.match(why, { exitCode: 0, stdout: explained }, "why a height took its time", { stderr: why.stderr });
 
   const history = await sealstone("query", "history", payee.id, "--count", "1", "--node", url);
   t.match(JSON.parse(history.stdout), {
