@@ -3,6 +3,7 @@
 import type * as z from "zod";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
+import { withRevisionLast } from "../../node/config/genesis_revision.ts";
 import { symbolListOf } from "../../node/config/template_symbols.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
 import { InputError } from "../../types/assets/units.ts";
@@ -63,7 +64,7 @@ export async function parseVenue(text: string, options: VenueOptions & { readonl
   const document = documentOf(text, { file });
   if (!isRecord(document.value))
     throw failureOf(file, [{ message: 'must have keys such as "assets"; "sealstone init --venue" writes an example' }]);
-  const known = await knownModulesOf(options.modules);
+  const known = await knownModulesOf(withRevisionLast(options.revision, options.modules));
   const given = document.parse(fileSchemaOf(known)) as Given;
   return document.locate(() => {
     const venue = { ...resolve(given, known, options), text };
