@@ -57,7 +57,9 @@ const FAST_CERTIFICATES_MAX = 4;
 
 export function createViewLog(): ViewLog {
   const views = createBoundedMap<View, ViewRecord>(VIEWS_MAX);
+  /** The view of the executed block, or else of the latest proposal. */
   const viewAt = createBoundedMap<Height, View>(VIEWS_MAX);
+  let executedHeight = 0;
   let latest: ViewRecord | undefined;
   /** The highest view for which a proposal was seen. */
   let led = 0;
@@ -89,7 +91,7 @@ export function createViewLog(): ViewLog {
         const record = recordOf(view, moment);
         if (record === undefined || record.proposal !== undefined) return;
         record.proposal = { atMs: moment.nowMs, height, leader: proposer };
-        viewAt.set(height, view);
+        if (height > executedHeight) viewAt.set(height, view);
         led = Math.max(led, view);
       } else if (input.type === "vote" || input.type === "signedVote") {
         const record = recordOf(input.vote.ballot.view, moment);
@@ -105,6 +107,8 @@ export function createViewLog(): ViewLog {
         const { sealedCount } = header;
         if (record !== undefined)
           record.executed = { atMs: nowMs, transactionCount: receipts.length, sealedCount, isBuilt: built !== undefined };
+        viewAt.set(header.height, header.view);
+        executedHeight = Math.max(executedHeight, header.height);
         executedAtMs = nowMs;
         // After a long outage, every proposal is too far ahead of the last one that was seen.
         led = Math.max(led, header.view);
@@ -118,10 +122,12 @@ export function createViewLog(): ViewLog {
       const found: ViewRecord[] = [];
       for (let view = last; ; view = (view - 1) as View) {
         const record = views.get(view);
-        if (record === undefined || (record.proposal !== undefined && record.proposal.height < height)) break;
+        if (record === undefined) break;
+        const isOfParent = record.executed !== undefined || (record.proposal !== undefined && record.proposal.height < height);
+        if (view < last && isOfParent) break;
         found.unshift(record);
       }
-      return found;
+      return found.length === 0 ? undefined : found;
     },
     get latest() {
       return latest;

@@ -28,6 +28,10 @@ export function fastFinalMs(record: ViewRecord, validators: Validators): number 
 export const finalMs = (record: ViewRecord, validators: Validators): number | undefined =>
   earliest(quorumMs(record, "commit", validators), fastFinalMs(record, validators));
 
+/** A block also becomes final through a later one, or comes by sync. This node then knows that from its execution. */
+export const knownFinalMs = (record: ViewRecord, validators: Validators): number | undefined =>
+  finalMs(record, validators) ?? record.executed?.atMs;
+
 export const byTime = (arrivals: Iterable<readonly [ValidatorIndex, number]>): readonly (readonly [ValidatorIndex, number])[] =>
   [...arrivals].sort(([, left], [, right]) => left - right);
 

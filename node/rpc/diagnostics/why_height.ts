@@ -10,8 +10,10 @@ import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import { prefetcherOf } from "../http/serve_polled.ts";
-import { byTime, certifiedMs, fastFinalMs, finalMs, quorumMs, type Validators } from "./view_times.ts";
+import { byTime, certifiedMs, fastFinalMs, finalMs, knownFinalMs, quorumMs, type Validators } from "./view_times.ts";
 import { whyNotFinalOf } from "./why_not_final.ts";
+
+const LOST_VIEWS_MAX = 128;
 
 export function viewRoutes(core: NodeCore): ServedRoute[] {
   const prefetched = prefetcherOf(core);
@@ -23,15 +25,25 @@ export function viewRoutes(core: NodeCore): ServedRoute[] {
 
     serve(viewsRoute, async (query) => {
       const { finalHeight, voters } = await prefetched(() => ({ finalHeight: core.replica.finalHeight, voters: votersOf(core) }));
-      const { height = Height.next(finalHeight) } = query;
-      const views = await ask(core, "viewsOf", height);
+      const awaited = Height.next(finalHeight);
+      const { height = awaited } = query;
+      const views = (await ask(core, "viewsOf", height)) ?? (height === awaited ? await viewsSinceLastBlock(core) : undefined);
       if (views === undefined) {
-        const advice = "ask a node that has run since then; only the latest views are remembered";
+        const advice =
+          height > awaited
+            ? `ask about height ${awaited}, the first that is not final here`
+            : "ask a node that has run since then; only the latest views are remembered";
         return failureResponse(notFound(`this node has not seen a proposal of height ${height}, or has forgotten it`, advice));
       }
       return { height, ...explainViews(views, voters) };
     }),
   ];
+}
+
+/** A timeout names no height, so a height without a proposal has the views after the last block that this node saw. */
+async function viewsSinceLastBlock(core: NodeCore): Promise<readonly ViewRecord[]> {
+  const records = await ask(core.views, "latestFrom", 0, LOST_VIEWS_MAX);
+  return records.slice(records.findLastIndex(({ proposal, executed }) => proposal !== undefined || executed !== undefined) + 1);
 }
 
 function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
@@ -55,11 +67,12 @@ function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
 export const votersOf = ({ epochs, genesis }: NodeCore): Validators => epochs?.machine.state.set.validators ?? genesis.validators;
 
 export function explainViews(views: readonly ViewRecord[], validators: Validators) {
-  const startMs = views[0]?.startMs ?? 0;
+  const [first] = views.toSorted((one, other) => one.startMs - other.startMs);
+  const startMs = first?.startMs ?? 0;
   const last = views.at(-1);
-  const endMs = last === undefined ? undefined : finalMs(last, validators);
+  const endMs = last && knownFinalMs(last, validators);
   return {
-    startTimeMs: views[0]?.startWallMs ?? null,
+    startTimeMs: first?.startWallMs ?? null,
     tookMs: endMs === undefined ? null : rounded(endMs - startMs),
     why: views.map((record) => messageFor(record, { startMs, validators })),
     views: views.map((record) => viewJson(record, { startMs, validators })),
@@ -72,6 +85,16 @@ interface Timeline {
 }
 
 function messageFor(record: ViewRecord, timeline: Timeline): string {
+  const { view, proposal } = record;
+  const final = knownFinalMs(record, timeline.validators);
+  if (final === undefined) return votesMessage(record, timeline);
+  const after = `after ${rounded(final - timeline.startMs)} ms`;
+  if (proposal === undefined) return `view ${view}: this node missed the proposal, and the block was final ${after}`;
+  const votes = votesMessage(record, timeline);
+  return finalMs(record, timeline.validators) === undefined ? `${votes}; this node executed its block ${after}` : votes;
+}
+
+function votesMessage(record: ViewRecord, timeline: Timeline): string {
   const { view, proposal, arrivals } = record;
   const { startMs, validators } = timeline;
   const prefix = `view ${view}:`;

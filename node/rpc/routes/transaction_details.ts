@@ -4,7 +4,7 @@ import type { TransactionHash } from "../../../types/ids.ts";
 import { detailsRoute } from "../../../types/rpc/transactions.ts";
 import { ask } from "../../threads/ask.ts";
 import type { NodeCore, TransactionStatus } from "../core.ts";
-import { certifiedMs, finalMs, type Validators } from "../diagnostics/view_times.ts";
+import { certifiedMs, knownFinalMs, type Validators } from "../diagnostics/view_times.ts";
 import { votersOf } from "../diagnostics/why_height.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import type { ServedRoute } from "../http/serve.ts";
@@ -43,7 +43,7 @@ async function timesOf(
     listed: wallMs(sealed?.listedMs),
     proposed: wallMs(record?.proposal?.atMs),
     certified: wallMs(record && certifiedMs(record, validators)),
-    final: wallMs(record && (finalMs(record, validators) ?? record.executed?.atMs)),
+    final: wallMs(record && knownFinalMs(record, validators)),
     opened: wallMs(sealed?.openedMs),
     executed: wallMs(record?.executed?.atMs),
   };

@@ -98,8 +98,7 @@ async function shapesOf(node, { hash, height }) {
   for (const [pattern, methods] of Object.entries((await jsonOf(node, "openapi.json")).paths)) {
     const path = pattern.replace(/\{(\w+)\}/g, (_, name) => known[name] ?? height);
     if (methods.get === undefined || /\/(events|fatal|health.*|ready)$/.test(path)) continue;
-    // Without a height, the views are found only while a proposal is under way.
-    const response = await fetch(`${node.rpcUrl}${path}${path === "/v1/views" ? `?height=${height}` : ""}`);
+    const response = await fetch(`${node.rpcUrl}${path}`);
     const text = await response.text();
     shapes[path] = [response.status, text.startsWith("{") ? Object.keys(JSON.parse(text)) : text.match(/^# TYPE \w+/gm)];
   }

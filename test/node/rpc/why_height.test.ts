@@ -66,6 +66,55 @@ t.test("explainViews: a certificate that comes ready stands for the votes", asyn
   t.equal(explainViews(views.viewsOf(Height.of(2)) ?? [], EQUAL).tookMs, 10);
 });
 
+const commits = (view: number, ms: number) => [1, 2, 3].map((validator) => [ms, votes(view, "commit", validator)] as const);
+const execute = (views: ViewLog, ms: number, { view, height }) =>
+  views.noteExecuted([{ header: { view, height, sealedCount: 0 } as BlockHeader, receipts: [] }], ms);
+
+t.test("explainViews: a view whose proposal this node missed belongs to its own height, and not to the next", async (t) => {
+  const views = log(...FIRST, [1_000, votes(2, "vote", 1)], ...commits(2, 1_005), [2_000, proposes(3, 3, 3)], ...commits(3, 2_010));
+  execute(views, 1_050, { view: 2, height: 2 });
+  t.hasStrict(explainViews(views.viewsOf(Height.of(2)), EQUAL), {
+    tookMs: 5,
+    why: ["view 2: this node missed the proposal, and the block was final after 5 ms"],
+  });
+  const next = explainViews(views.viewsOf(Height.of(3)), EQUAL);
+  t.same([next.tookMs, next.views.map(({ view }) => view)], [10, [3]]);
+});
+
+t.test("explainViews: an executed block is final, whatever votes and other proposals this node saw", async (t) => {
+  const views = log(...FIRST, [100, proposes(2, 2, 2)], [200, proposes(3, 3, 2)]);
+  execute(views, 600, { view: 2, height: 2 });
+  views.note(proposes(4, 0, 2), at(700));
+  t.hasStrict(explainViews(views.viewsOf(Height.of(2)), EQUAL), {
+    tookMs: 500,
+    why: [
+      "view 2: v2 proposed height 2 after 0 ms; no vote came from v0, v1, v2, v3; nobody gave it up; this node executed its block after 500 ms",
+    ],
+  });
+  execute(views, 800, { view: 9, height: 3 });
+  t.equal(views.viewsOf(Height.of(3)), undefined, "no message of its view came");
+});
+
+t.test("explainViews: times count from the first message, also if that was of a later view", async (t) => {
+  const views = log(...FIRST, [100, proposes(3, 3, 2)], ...commits(3, 110), [117, votes(2, "timeout", 0)]);
+  t.hasStrict(explainViews(views.viewsOf(Height.of(2)), EQUAL), { tookMs: 10, startTimeMs: 1_000_100 });
+});
+
+t.test("GET /v1/views: the first height that is not final has the lost views, though nobody has proposed it", async (t) => {
+  const views = log(...FIRST, [100, votes(2, "timeout", 0)], [300, votes(3, "timeout", 0)], [301, votes(3, "timeout", 2)]);
+  const app = appOf({ views, viewsOf: views.viewsOf });
+  for (const path of ["/v1/views", "/v1/views?height=2"]) {
+    const { status, body } = await call(app, path);
+    t.strictSame(
+      [status, body.height, body.tookMs, body.why],
+      [200, 2, null, ["view 2: no proposal came; v0 gave it up", "view 3: no proposal came; v0, v2 gave it up"]],
+    );
+  }
+  const later = await call(app, "/v1/views?height=3");
+  isFailure(t, later, { status: 404, code: "notFound" });
+  t.equal(later.body.error.advice, "ask about height 2, the first that is not final here");
+});
+
 t.test("createViewLog: bounded, whatever views votes name", async (t) => {
   const views = log(...FIRST, [2, votes(1_000_000, "vote", 2)]);
   t.equal(views.latest?.view, 1);
