@@ -105,14 +105,10 @@ t.test("GET /v1/events over WebSocket: the same events, from any height on, and 
     { type: "receipt", height: 4 },
     { type: "block", height: 4 },
   ]);
-  const events = await listen(`${url}?from=3&types=finality`, 3);
-  // A write that has used up its time ends after height 3, and says so.
-  const certified = events.filter(({ type, height }, index) => !(index === 1 && type === "upTo" && height === 3));
-  t.match(certified, [
-    { type: "finality", height: 3, certificate: /^[0-9a-f]+$/, header: /^[0-9a-f]+$/ },
-    { height: 4 },
-    { type: "upTo", height: 4 },
-  ]);
+  const certified = await listen(`${url}?from=3&types=finality`, 3);
+  t.match(certified[0], { certificate: /^[0-9a-f]+$/, header: /^[0-9a-f]+$/ });
+  // A write that has used up its time ends after height 3, with an `upTo` of its own.
+  t.match(certified.map(({ type, height }) => `${type} ${height}`).join(", "), /^finality 3, (upTo 3, )?finality 4, upTo 4$/);
   await t.rejects(listen(`${url}?from=soon`, 1));
 });
 
