@@ -57,8 +57,8 @@ const FAST_CERTIFICATES_MAX = 4;
 
 export function createViewLog(): ViewLog {
   const views = createBoundedMap<View, ViewRecord>(VIEWS_MAX);
-  /** The view of the executed block, or else of the latest proposal. */
-  const viewAt = createBoundedMap<Height, View>(VIEWS_MAX);
+  /** From the header of the executed block, or else of the latest proposal. */
+  const spans = createBoundedMap<Height, { readonly parentView: View; readonly view: View }>(VIEWS_MAX);
   let executedHeight = 0;
   let latest: ViewRecord | undefined;
   /** The highest view for which a proposal was seen. */
@@ -87,11 +87,11 @@ export function createViewLog(): ViewLog {
   return {
     note(input, moment) {
       if (input.type === "proposal" || input.type === "signedProposal") {
-        const { view, height, proposer } = input.proposal.header;
+        const { view, parentView, height, proposer } = input.proposal.header;
         const record = recordOf(view, moment);
         if (record === undefined || record.proposal !== undefined) return;
         record.proposal = { atMs: moment.nowMs, height, leader: proposer };
-        if (height > executedHeight) viewAt.set(height, view);
+        if (height > executedHeight) spans.set(height, { parentView, view });
         led = Math.max(led, view);
       } else if (input.type === "vote" || input.type === "signedVote") {
         const record = recordOf(input.vote.ballot.view, moment);
@@ -107,7 +107,7 @@ export function createViewLog(): ViewLog {
         const { sealedCount } = header;
         if (record !== undefined)
           record.executed = { atMs: nowMs, transactionCount: receipts.length, sealedCount, isBuilt: built !== undefined };
-        viewAt.set(header.height, header.view);
+        spans.set(header.height, { parentView: header.parentView, view: header.view });
         executedHeight = Math.max(executedHeight, header.height);
         executedAtMs = nowMs;
         // After a long outage, every proposal is too far ahead of the last one that was seen.
@@ -117,14 +117,12 @@ export function createViewLog(): ViewLog {
       }
     },
     viewsOf(height) {
-      const last = viewAt.get(height);
-      if (last === undefined) return undefined;
+      const span = spans.get(height);
+      if (span === undefined) return undefined;
       const found: ViewRecord[] = [];
-      for (let view = last; ; view = (view - 1) as View) {
+      for (let view = span.view; view > span.parentView; view = (view - 1) as View) {
         const record = views.get(view);
         if (record === undefined) break;
-        const isOfParent = record.executed !== undefined || (record.proposal !== undefined && record.proposal.height < height);
-        if (view < last && isOfParent) break;
         found.unshift(record);
       }
       return found.length === 0 ? undefined : found;

@@ -47,7 +47,7 @@ export const viewsRoute = defineRoute({
       views: t.list(t.object(view), LIST_MAX),
     })
     .named("Views"),
-  errors: { notFound: "the node has not seen a proposal of that height, or no longer remembers it" },
+  errors: { notFound: "the node did not see that height become final or has forgotten it, or the chain has not reached it" },
 });
 
 export const latestViewsRoute = defineRoute({

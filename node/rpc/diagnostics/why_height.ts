@@ -14,6 +14,7 @@ import { byTime, certifiedMs, fastFinalMs, finalMs, knownFinalMs, quorumMs, type
 import { whyNotFinalOf } from "./why_not_final.ts";
 
 const LOST_VIEWS_MAX = 128;
+const GIVING_UP = ["timeout", "keep"] as const;
 
 export function viewRoutes(core: NodeCore): ServedRoute[] {
   const prefetched = prefetcherOf(core);
@@ -27,23 +28,26 @@ export function viewRoutes(core: NodeCore): ServedRoute[] {
       const { finalHeight, voters } = await prefetched(() => ({ finalHeight: core.replica.finalHeight, voters: votersOf(core) }));
       const awaited = Height.next(finalHeight);
       const { height = awaited } = query;
-      const views = (await ask(core, "viewsOf", height)) ?? (height === awaited ? await viewsSinceLastBlock(core) : undefined);
-      if (views === undefined) {
-        const advice =
-          height > awaited
-            ? `ask about height ${awaited}, the first that is not final here`
-            : "ask a node that has run since then; only the latest views are remembered";
-        return failureResponse(notFound(`this node has not seen a proposal of height ${height}, or has forgotten it`, advice));
+      const views = (await ask(core, "viewsOf", height)) ?? (height === awaited ? await latestLostViews(core, voters) : undefined);
+      const explained = views && explainViews(views, voters);
+      if (height <= finalHeight && (explained?.tookMs ?? null) === null) {
+        const advice = "ask a node that has run since then; only the latest views are remembered";
+        return failureResponse(notFound(`this node did not see height ${height} become final, or has forgotten it`, advice));
       }
-      return { height, ...explainViews(views, voters) };
+      if (explained !== undefined) return { height, ...explained };
+      const advice = `ask about height ${awaited}, the first that is not final here`;
+      return failureResponse(notFound(`this node has not seen a proposal of height ${height}`, advice));
     }),
   ];
 }
 
-/** A timeout names no height, so a height without a proposal has the views after the last block that this node saw. */
-async function viewsSinceLastBlock(core: NodeCore): Promise<readonly ViewRecord[]> {
+/** A timeout names no height. So a height without a proposal has the views that validators gave up since the last block. */
+async function latestLostViews(core: NodeCore, validators: Validators): Promise<readonly ViewRecord[]> {
   const records = await ask(core.views, "latestFrom", 0, LOST_VIEWS_MAX);
-  return records.slice(records.findLastIndex(({ proposal, executed }) => proposal !== undefined || executed !== undefined) + 1);
+  const hasBlock = (record: ViewRecord): boolean => record.proposal !== undefined || knownFinalMs(record, validators) !== undefined;
+  const isGivenUp = ({ arrivals, certificates }: ViewRecord): boolean =>
+    GIVING_UP.some((kind) => arrivals[kind].size > 0 || certificates[kind] !== undefined);
+  return records.slice(records.findLastIndex(hasBlock) + 1).filter(isGivenUp);
 }
 
 function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {

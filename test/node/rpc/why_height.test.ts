@@ -17,7 +17,7 @@ t.teardown(() => judges.pop());
 const EQUAL = [1, 1, 1, 1].map((weight) => ({ weight }));
 const at = (ms: number): Moment => ({ nowMs: ms, wallMs: 1_000_000 + ms }) as Moment;
 const proposes = (view: number, proposer: number, height: number) =>
-  ({ type: "proposal", proposal: { header: { view, height, proposer } } }) as unknown as ReplicaInput;
+  ({ type: "proposal", proposal: { header: { view, height, proposer, parentView: height - 1 } } }) as unknown as ReplicaInput;
 const votes = (view: number, kind: VoteKind, validator: number) =>
   ({ type: "vote", vote: { ballot: { view, kind }, validator } }) as unknown as ReplicaInput;
 
@@ -68,7 +68,7 @@ t.test("explainViews: a certificate that comes ready stands for the votes", asyn
 
 const commits = (view: number, ms: number) => [1, 2, 3].map((validator) => [ms, votes(view, "commit", validator)] as const);
 const execute = (views: ViewLog, ms: number, { view, height }) =>
-  views.noteExecuted([{ header: { view, height, sealedCount: 0 } as BlockHeader, receipts: [] }], ms);
+  views.noteExecuted([{ header: { view, height, parentView: height - 1, sealedCount: 0 } as BlockHeader, receipts: [] }], ms);
 
 t.test("explainViews: a view whose proposal this node missed belongs to its own height, and not to the next", async (t) => {
   const views = log(...FIRST, [1_000, votes(2, "vote", 1)], ...commits(2, 1_005), [2_000, proposes(3, 3, 3)], ...commits(3, 2_010));
@@ -113,6 +113,28 @@ t.test("GET /v1/views: the first height that is not final has the lost views, th
   const later = await call(app, "/v1/views?height=3");
   isFailure(t, later, { status: 404, code: "notFound" });
   t.equal(later.body.error.advice, "ask about height 2, the first that is not final here");
+});
+
+t.test("GET /v1/views: late messages about the final block make no height final, and none open", async (t) => {
+  for (const kind of ["vote", "commit"]) {
+    const restarted = log([5, { type: "certificate", certificate: { ballot: { view: 1, kind } } } as unknown as ReplicaInput]);
+    const app = appOf({ views: restarted, viewsOf: restarted.viewsOf });
+    async function viewsOfNext() {
+      const { tookMs, views } = (await call(app, "/v1/views?height=2")).body;
+      return { tookMs, views: views.map(({ view }) => view) };
+    }
+    t.strictSame(await viewsOfNext(), { tookMs: null, views: [] });
+    restarted.note(proposes(2, 2, 2), at(10));
+    t.strictSame(await viewsOfNext(), { tookMs: null, views: [2] });
+  }
+  const synced = log();
+  execute(synced, 0, { view: 1, height: 1 });
+  synced.note(votes(1, "vote", 2), at(5));
+  // In the second log the block has become final through a later one, and waits for its execution.
+  for (const views of [synced, log(...FIRST)]) {
+    const answer = await call(appOf({ views, viewsOf: views.viewsOf }), "/v1/views?height=1");
+    isFailure(t, answer, { status: 404, code: "notFound", message: /did not see height 1 become final/ });
+  }
 });
 
 t.test("createViewLog: bounded, whatever views votes name", async (t) => {
