@@ -12,6 +12,7 @@ import { startTestnet, type Testnet } from "../../../scripts/entries/testnet.ts"
 import { FAULT_COMMANDS } from "../../../testnet/control/fault_commands.ts";
 import { describeStatus } from "../../../testnet/control/status.ts";
 import { chooseFreePorts } from "../../../testnet/network/ports.ts";
+import { until } from "../../support/local_nodes.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../testnet/example_page.ts";
 import { checkLayout } from "./layout.ts";
@@ -296,6 +297,14 @@ async function checkFaucet(t: Test, page: Page, testnet: Testnet): Promise<void>
 
 async function checkEquivocation(t: Test, page: Page, testnet: Testnet): Promise<void> {
   await open(page, "chaos");
+  // A validator that was down leads no view for up to 256 views. Payments make them pass sooner.
+  const [payer, payee] = testnet.accounts;
+  const client = createClient({ url: testnet.urls[1], chainId: testnet.chainId, account: payer });
+  await until("v3 leads again", async () => {
+    await client.pay({ to: payee.id, amount: "1" });
+    const { views } = await (await fetch(`${testnet.urls[1]}/v1/views/latest?count=4`)).json();
+    return views.some(({ proposal, executed }) => proposal?.leader === 3 && executed !== null);
+  });
   await testnet.command("byzantine 3 equivocatingLeader");
   const shown = page.getByRole("region", { name: "Proven equivocation" });
   await shown.waitFor();
